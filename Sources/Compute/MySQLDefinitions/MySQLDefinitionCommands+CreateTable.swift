@@ -210,6 +210,14 @@ extension MySQLDefinitionCommands {
     if session.image.featureLevel >= FeatureLevel.exactColumns, !staysOpen { type.enforceCharacterSet() }
     let keepsByteOrder = column.olderOrder == .bytewise || old?.name == .uuid && old?.hasUUIDOrder == false
     type.hasUUIDOrder = type.name == .uuid && !keepsByteOrder && session.image.featureLevel >= FeatureLevel.mysqlOrders
+    let staysUnlimited = column.olderOrder == .unrevised || old?.name == .timestamp && old?.isLimited == false
+    type.isLimited = type.name == .timestamp && !staysUnlimited && session.image.featureLevel >= FeatureLevel.mysqlDates
+    if type.name == .year, let digits = type.length, digits != 4 {
+      type.length = nil
+      session.report(
+        .warning(
+          SQLState(rawValue: "M1818"), "YEAR(\(digits)) is not supported, so column '\(column.name)' is a YEAR(4)"))
+    }
     return type
   }
 
@@ -241,9 +249,12 @@ extension MySQLDefinitionCommands {
     case .constant: value = try await backend.evaluate([written.expression])[0]
     default: return written.stored(as: stored(column), level: session.image.featureLevel)
     }
-    let fit = ColumnFit(
+    var fit = ColumnFit(
       column.type, column: column.name, isStrict: true,
       refusesZeroDates: !written.isCopied && backend.variables.mode.contains(.noZeroDate))
+    // An older dump may have a default outside of the range.
+    fit.setDateRules(backend.variables.mode)
+    fit.dateRules.remove(.limited)
     guard let fitted = try? fit.fitted(value, session.conversionContext),
       let text = TypeOutput.text(fitted, as: column.type.stored, context: .standard)
     else {

@@ -89,6 +89,9 @@ extension MySQLBackend {
     {
       throw SQLError(.featureNotSupported, "Changing '\(name)' needs feature level \(FeatureLevel.mysqlFunctions)")
     }
+    if variables.mode.contains(.roundsTimes), session.image.featureLevel < FeatureLevel.mysqlDates {
+      throw SQLError(.featureNotSupported, "TIME_ROUND_FRACTIONAL needs feature level \(FeatureLevel.mysqlDates)")
+    }
     // Policies and audit columns rely on the clock.
     guard variables.fixedTime == nil || variables.fixedTime == self.variables.fixedTime || session.isSuperuser else {
       throw SQLError(mysql: 1227, "Access denied; only a superuser can set 'timestamp'")

@@ -58,6 +58,7 @@ package struct MySQLVariables: Sendable {
     settings.groupConcatLimit = limit < number("global.group_concat_max_len") ? max(4, limit) : nil
     settings.quotientDigits = min(38, number("div_precision_increment"))
     (settings.weekMode, settings.isAutoNull) = (min(7, number("default_week_format")), number("sql_auto_is_null") != 0)
+    settings.roundsTimes = mode.contains(.roundsTimes)
     return settings
   }
 
@@ -152,7 +153,7 @@ package struct MySQLVariables: Sendable {
       }
       value = .text(text.uppercased())
     case "time_zone":
-      guard context.zone(mysqlName: text) != nil else {
+      guard text.first?.isNumber != true, context.zone(mysqlName: text) != nil else {
         throw SQLError(mysql: 1298, "Unknown or incorrect time zone: '\(text)'")
       }
     case "character_set_client":
@@ -188,6 +189,7 @@ package struct MySQLVariables: Sendable {
     "NO_ZERO_IN_DATE": [], "NO_ZERO_DATE": .noZeroDate, "ALLOW_INVALID_DATES": .allowInvalidDates,
     "ERROR_FOR_DIVISION_BY_ZERO": .errorForDivisionByZero,
     "TRADITIONAL": [], "NO_AUTO_CREATE_USER": [], "NO_ENGINE_SUBSTITUTION": [],
+    "TIME_ROUND_FRACTIONAL": .roundsTimes,
   ]
   private static let combinedModes = [
     "ANSI": ["REAL_AS_FLOAT", "PIPES_AS_CONCAT", "ANSI_QUOTES", "IGNORE_SPACE"],

@@ -46,6 +46,11 @@ extension MySQLParser {
       let value = try expression()
       if take("using") { return value.cast(to: try characterSetType()) }
       try expect(function == "cast" ? "as" : ",")
+      if take("interval", "day_second", "(") {
+        let digits = try integer()
+        try expect(")")
+        return .call("_day_second", value, .integer(digits))
+      }
       return value.cast(to: try castType())
     case "extract", "timestampadd", "timestampdiff":
       let unit = try unit()

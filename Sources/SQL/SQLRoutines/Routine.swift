@@ -127,9 +127,12 @@ extension FunctionDefinition {
 }
 
 extension Program {
-  func fit(_ type: MySQLType, _ name: String) -> ColumnFit {
-    ColumnFit(
+  func fit(_ type: MySQLType, _ name: String, isVariable: Bool = true) -> ColumnFit {
+    var fit = ColumnFit(
       type, column: name, isStrict: mysql?.contains(.strict) == true,
       refusesZeroDates: mysql?.contains(.noZeroDate) == true)
+    fit.setDateRules(mysql ?? [])
+    if isVariable { fit.dateRules.insert(.firstInstant) }
+    return fit
   }
 }

@@ -30,6 +30,8 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let allowInvalidDates = MySQLMode(rawValue: 16384)
   /// A SELECT whose results go into variables, which get the digits that a client does not see.
   package static let assigns = MySQLMode(rawValue: 32768)
+  /// TIME_ROUND_FRACTIONAL.
+  package static let roundsTimes = MySQLMode(rawValue: 1 << 27)
   /// NO_ZERO_IN_DATE is off.
   package static let zeroInDate = MySQLMode(rawValue: 1 << 29)
   package static let realAsFloat = MySQLMode(rawValue: 1 << 30)

@@ -22,6 +22,8 @@ package struct ColumnFit: Sendable {
   package var isRevised = true
   /// MariaDB would store a date such as `2020-00-15`. Kunlog cannot, so that is an error in every mode.
   package var meetsZeroInDate = false
+  /// Empty before feature level 25.
+  package var dateRules: DateRules = []
   /// Whether it fails with `valueNeedsWarning` instead of warning.
   private var isProbing = false
   private var throwsNotes = false
@@ -38,7 +40,7 @@ package struct ColumnFit: Sendable {
     [
       .text(type.name.rawValue), .integer(Int64(type.length ?? -1)), .integer(Int64(type.scale ?? -1)),
       .integer(variant), .text(column), .boolean(isStrict),
-      .integer(flags),
+      .integer(flags | Int64(dateRules.rawValue) << 16),
       .text(type.labels.isEmpty ? "" : type.encoded),
     ]
   }
@@ -79,6 +81,7 @@ package struct ColumnFit: Sendable {
     replaces = Replacement(rawValue: a.integer(first + 6) & 6) ?? .nothing
     type.repertoire = Repertoire(rawValue: a.integer(first + 6) >> 3 & 3) ?? .unicode
     (isRevised, meetsZeroInDate) = (a.integer(first + 6) & 32 != 0, a.integer(first + 6) & 64 != 0)
+    dateRules = DateRules(rawValue: a.small(first + 6) >> 16)
     isProbing = a.integer(first + 5) == Self.probing
     (takesLargeValues, type.hasUUIDOrder) = (a.integer(first + 3) == 2, a.integer(first + 3) == 3)
   }
@@ -243,19 +246,49 @@ package struct ColumnFit: Sendable {
     return try MySQLValue(.text(fitting.text), .numeric).converted(to: type.stored, context)
   }
 
+  private func converted(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> DateRules.Conversion {
+    let (stored, kind) = (type.stored, MySQLValue.Kind(source.type))
+    guard dateRules.contains(.revised) else {
+      let overflows = type.name == .time && source.time(context).map { MySQLTime.clamped($0) != $0 } == true
+      return DateRules.Conversion(
+        value: try source.converted(to: stored, context),
+        isTruncated: overflows || source.isTruncated(as: stored, context))
+    }
+    var result = try dateRules.converted(source, to: stored, context)
+    if type.name == .time, !kind.isNumber, !kind.isTemporal {
+      let text = source.text(context)
+      if MySQLTime.scan(text)?.isTruncated == true { result.isTruncated = true }
+      // Unlike a cast, a column checks the date before a time. Days without a month count as hours.
+      if text.utf8.count >= 12, case .date(let date)? = DateOrTime(source, .time, context, dateRules),
+        date.moment == nil
+      {
+        let days = date.year + date.month == 0 ? Int64(date.day) * MySQLMoment.dayLength : 0
+        result.value = StoredValue(date.isPossible ? result.value.integerValue.map { $0 + days } : nil)
+        result.isTruncated = true
+      }
+    }
+    guard dateRules.contains(.limited), let instant = result.value.integerValue, instant != .min,
+      !MySQLMoment.instants.contains(instant)
+    else { return result }
+    // A value that is already a timestamp is kept, so that a row of a PostgreSQL client or a dump can be copied and updated.
+    return DateRules.Conversion(
+      value: source.type.oid == stored.oid ? try source.converted(to: stored, context) : .null)
+  }
+
   private func temporal(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
-    let value = try source.converted(to: type.stored, context)
-    if value.isNull, meetsZeroInDate, let date = source.writtenDate(context), date.month == 0 || date.day == 0 {
+    let (result, zero) = (try converted(source, context), StoredValue.zero(of: type.stored))
+    var value = result.value
+    let date =
+      !value.isNull ? nil : dateRules.isEmpty ? source.writtenDate(context) : source.fields(context, dateRules)
+    if type.name == .date, date?.moment?.isZero == true {
+      value = zero
+    } else if meetsZeroInDate, let date, date.month == 0 || date.day == 0 {
       throw SQLError(
         .featureNotSupported, "The date '\(source.text(context).prefix(128))' for column '\(column)' is not supported",
         hint: "With NO_ZERO_IN_DATE in sql_mode, it becomes 0000-00-00.")
     }
-    let zero = StoredValue.integer(
-      type.name == .time ? 0 : type.name == .date ? CivilCalendar.dateNegativeInfinity : .min)
-    let isRefused =
-      type.name == .time
-      ? source.time(context).map { MySQLTime.clamped($0) != $0 } ?? true : refusesZeroDates && value == zero
-    if value.isNull || isRefused || source.isTruncated(as: type.stored, context) {
+    let isRefused = refusesZeroDates && value == zero && type.name != .time
+    if value.isNull || isRefused || result.isTruncated || result.isSkipped {
       try refuse(
         context,
         .invalidDatetimeFormat,

@@ -19,23 +19,23 @@ enum DateOrTime {
   /// The hours of the years 1 to 9999.
   private static let maximumHours: Int64 = 87_649_415
 
-  init?(_ value: MySQLValue, _ preference: Preference, _ context: ConversionContext) {
+  init?(_ value: MySQLValue, _ preference: Preference, _ context: ConversionContext, _ rules: DateRules = []) {
     let kind = MySQLValue.Kind(value.type)
-    let number = kind.isNumber ? value.splitNumber(context) : nil
+    let number = kind.isNumber ? value.splitNumber(context, rules) : nil
     let datesFrom = preference == .time ? 10_000_000 : (Self.maximumHours + 1) * 10000
     if kind == .time {
       self = .time(MySQLTime.clamped(value.value.integerValue ?? 0))
     } else if let number, number.isNegative || !(datesFrom...99_991_231_235_959).contains(number.whole) {
       let overflows = preference == .time && number.whole > 8_385_959
-      guard let time = overflows ? MySQLTime.limit : Self.time(Self.unpacked(number.whole), number.microseconds) else {
-        return nil
-      }
+      var fields = Self.unpacked(number.whole)
+      if overflows { fields = rules.contains(.revised) && number.whole < 1 << 56 ? [839] + fields[1...] : [839, 0, 0] }
+      guard let time = Self.time(fields, number.microseconds) else { return nil }
       self = .time(number.isNegative ? -time : time)
     } else if kind.isNumber || kind.isTemporal {
-      guard let date = value.dateFields(context) else { return nil }
+      guard let date = value.dateFields(context, rules) else { return nil }
       self = .date(date)
     } else {
-      guard let read = Self.read(value.text(context), preference) else { return nil }
+      guard let read = Self.read(value.text(context), preference, rules) else { return nil }
       self = read
     }
   }
@@ -48,11 +48,12 @@ enum DateOrTime {
     }
   }
 
-  private static func read(_ text: String, _ preference: Preference) -> DateOrTime? {
+  private static func read(_ text: String, _ preference: Preference, _ rules: DateRules) -> DateOrTime? {
     var rest = Array(text.utf8).drop(while: isBlank)
     let isNegative = rest.first == UInt8(ascii: "-")
     if isNegative || rest.first == UInt8(ascii: "+") { rest = rest.dropFirst().drop(while: isBlank) }
-    var date: DateOrTime? { WrittenDate(text).flatMap { $0.isPossible ? .date($0) : nil } }
+    let takesAnyDay = preference == .time && rules.contains(.revised)
+    var date: DateOrTime? { WrittenDate(text, rules).flatMap { $0.isPossible || takesAnyDay ? .date($0) : nil } }
     if hasDateAndTime(rest) { return date }
     let first = rest.takeDigits()
     let mayBeDate = preference == .day || first.count >= 12 || rest.first == UInt8(ascii: "T")
@@ -74,7 +75,7 @@ enum DateOrTime {
       fields = unpacked(fields[0])
     }
     if preference == .time { fields[0] = min(fields[0], maximumHours) }
-    guard let time = time(fields + [0, 0], rest.takeFraction()) else { return nil }
+    guard let time = time(fields + [0, 0], rest.takeFraction(rules)) else { return nil }
     let exponent = rest.dropFirst().drop { "+-".utf8.contains($0) }
     if rest.first.map("eE".utf8.contains) == true, exponent.first.map(isDigit) == true { return nil }
     return .time(isNegative ? -time : time)
@@ -93,7 +94,8 @@ enum DateOrTime {
 
   private static func time(_ fields: [Int64], _ microseconds: Int64) -> Int64? {
     guard fields[0] <= maximumHours, fields[1] < 60, fields[2] < 60 else { return nil }
-    return (fields[0] * 3600 + fields[1] * 60 + fields[2]) * MySQLMoment.second + microseconds
+    let seconds = fields[0] * 3600 + fields[1] * 60 + fields[2]
+    return min(seconds * MySQLMoment.second + microseconds, (maximumHours + 1) * 3600 * MySQLMoment.second - 1)
   }
 }
 
@@ -109,27 +111,32 @@ extension WrittenDate {
 
 extension MySQLValue {
   /// The value as a date whose month or day may be zero.
-  func dateFields(_ context: ConversionContext) -> WrittenDate? {
+  func dateFields(_ context: ConversionContext, _ rules: DateRules = []) -> WrittenDate? {
+    fields(context, rules).flatMap { $0.isPossible ? $0 : nil }
+  }
+
+  /// The same, but the day may also be past the end of its month.
+  func fields(_ context: ConversionContext, _ rules: DateRules) -> WrittenDate? {
     let kind = Kind(type)
     if kind.isTemporal { return moment(context).map { WrittenDate($0, hasTime: kind != .date) } }
-    var date: WrittenDate?
-    if kind.isNumber {
-      // YYMMDD and YYMMDDhhmmss have lost their leading zeros.
-      let (isNegative, whole, microseconds) = splitNumber(context)
-      guard !isNegative, !(1...100).contains(whole), !(991_232...10_000_100).contains(whole) else { return nil }
-      date = WrittenDate(padded(whole, whole < 100_000_000 ? 6 : whole < 1_000_000_000_000 ? 12 : 14))
-      if date?.hasTime == true { date?.time += microseconds }
-    } else {
-      date = WrittenDate(text(context))
-    }
-    return date?.isPossible == true ? date : nil
+    guard kind.isNumber else { return WrittenDate(text(context), rules) }
+    // YYMMDD and YYMMDDhhmmss have lost their leading zeros.
+    let (isNegative, whole, microseconds) = splitNumber(context, rules)
+    guard !isNegative, !(1...100).contains(whole), !(991_232...10_000_100).contains(whole),
+      !rules.contains(.revised) || !(100_000_000..<101_000_000).contains(whole)
+    else { return nil }
+    var date = WrittenDate(padded(whole, whole < 100_000_000 ? 6 : whole < 1_000_000_000_000 ? 12 : 14))
+    if date?.hasTime == true { date?.add(fraction: microseconds) }
+    return date
   }
 
   /// A number's sign, its whole part up to 18 digits, and six digits of its fraction.
-  func splitNumber(_ context: ConversionContext) -> (isNegative: Bool, whole: Int64, microseconds: Int64) {
+  func splitNumber(_ context: ConversionContext, _ rules: DateRules = []) -> (
+    isNegative: Bool, whole: Int64, microseconds: Int64
+  ) {
     let value = decimal(context).value
     var digits = Array(value.absolute().text.utf8)[...]
-    return (value.isNegative, number(digits.takeDigits()), digits.takeFraction())
+    return (value.isNegative, number(digits.takeDigits()), digits.takeFraction(rules))
   }
 
   /// Whether a text can follow the keyword `date`, `time` or `timestamp`.

@@ -16,6 +16,9 @@ package struct MySQLMoment: Sendable, Equatable {
   static let range =
     CivilCalendar.days(year: 0, month: 1, day: 1) * dayLength...CivilCalendar.days(year: 10000, month: 1, day: 1)
     * dayLength - 1
+  /// The instants that MariaDB's TIMESTAMP can hold, from 1970 to 2038.
+  static let instants =
+    1 - CivilCalendar.unixEpochMicroseconds..<(1 << 31) * second - CivilCalendar.unixEpochMicroseconds
 
   package init(timestamp: Int64) {
     guard timestamp != .min else { return }

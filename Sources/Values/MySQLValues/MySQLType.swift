@@ -26,6 +26,8 @@ package struct MySQLType: Sendable, Hashable {
   package var repertoire = Repertoire.unicode
   /// A `uuid` column has MariaDB's order. Those from before feature level 23 sort by their bytes.
   package var hasUUIDOrder = false
+  /// A `timestamp` column has MariaDB's range, and reads local times as MariaDB does. Since feature level 25.
+  package var isLimited = false
 
   package init(_ name: Name, length: Int? = nil, scale: Int? = nil, isUnsigned: Bool = false) {
     self.name = name
@@ -131,7 +133,7 @@ package struct MySQLType: Sendable, Hashable {
   /// The characters that an integer is shown with.
   package var width: Int? {
     guard let range else { return nil }
-    if let length { return length }
+    if let length, name != .year { return length }
     return name == .bigint
       ? 20
       : name == .mediumint && !isUnsigned
@@ -199,8 +201,9 @@ package struct MySQLType: Sendable, Hashable {
 
   /// An array's literal: name, length, scale, flags, collation, labels.
   package var encoded: String {
-    let flags =
+    let flags: String =
       (isUnsigned ? "u" : "") + (isZeroFilled ? "z" : "") + (followsUpdates ? "n" : "") + (isVirtual ? "v" : "")
+      + (isLimited ? "l" : "")
     let allFlags = hasUUIDOrder ? flags + "o" : repertoire == .unicode ? flags : flags + "c"
     return ArrayText.text(
       [name.rawValue, length.map(String.init), scale.map(String.init), allFlags, collation?.name] + labels)
@@ -215,7 +218,7 @@ package struct MySQLType: Sendable, Hashable {
     (isZeroFilled, followsUpdates, isVirtual) = (flags.contains("z"), flags.contains("n"), flags.contains("v"))
     collation = MySQLCollation.all.first { $0.name == parts[4] }
     labels = parts[5...].map { $0 ?? "" }
-    hasUUIDOrder = flags.contains("o")
+    (hasUUIDOrder, isLimited) = (flags.contains("o"), flags.contains("l"))
     if flags.contains("c") { enforceCharacterSet() }
   }
 }

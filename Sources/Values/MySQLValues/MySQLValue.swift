@@ -91,8 +91,10 @@ package struct MySQLValue: Sendable, Hashable {
     case .decimal where !decimal(context).isExact, .double where !numberText(context).isExact: return nil
     case .date where moment(context)?.time != 0: return nil
     case .date, .time, .moment:
-      guard !isTruncated(as: target, context), let stored = try? converted(to: target, context) else { return nil }
-      return stored.isNull ? nil : stored
+      guard !WrittenDate.dependsOnRules(text), !isTruncated(as: target, context),
+        let stored = (try? converted(to: target, context))?.integerValue
+      else { return nil }
+      return target.base == .timestamptz && context.timeZone.hasJustChanged(at: stored) ? nil : .integer(stored)
     case .other where target == .mysqlUUID: return Self.uuid(text)
     default: return try? converted(to: target, context)
     }
@@ -107,7 +109,7 @@ package struct MySQLValue: Sendable, Hashable {
   }
 
   /// The microseconds between two values of the type.
-  private static func step(_ type: SQLType) -> Int64 {
+  static func step(_ type: SQLType) -> Int64 {
     ((type.fractionalSecondDigits ?? 6)..<6).reduce(1) { step, _ in step * 10 }
   }
 

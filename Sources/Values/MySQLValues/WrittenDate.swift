@@ -14,13 +14,18 @@ struct WrittenDate {
   var isTruncated: Bool
 
   /// Reads `2024-02-29 13:05:00.5` with any punctuation, and `20240229130500`; years may have two digits.
-  init?(_ text: String) {
+  init?(_ text: String, _ rules: DateRules = []) {
     var rest = Array(text.utf8).drop(while: isBlank)
     if rest.first == UInt8(ascii: "+") { rest.removeFirst() }
-    var fields = [rest.takeDigits()]
-    isTimeApart = fields[0].count > 4
+    isTimeApart = rest.prefix(while: isDigit).count > 4 && (!rules.contains(.revised) || Self.isPacked(rest))
+    var digits = rest.prefix(while: isDigit)
+    if isTimeApart, rules.contains(.revised) { digits = digits.prefix(14) }
+    rest.removeFirst(digits.count)
+    var fields = [digits]
     if isTimeApart {
-      guard let packed = Self.unpacked(fields[0], &rest) else { return nil }
+      guard let packed = Self.unpacked(digits, &rest),
+        rules.contains(.revised) || rest.drop(while: isBlank).first.map(isDigit) != true
+      else { return nil }
       fields = packed
     } else {
       while fields.count < 6, let mark = rest.first {
@@ -35,14 +40,41 @@ struct WrittenDate {
         (rest, isTimeApart) = (next, isTimeApart || isApart)
       }
     }
-    guard fields.count >= 3, !fields[0].isEmpty, fields.allSatisfy({ $0.count <= 9 }) else { return nil }
+    let longest = rules.contains(.revised) ? 18 : 9
+    guard fields.count >= 3, !fields[0].isEmpty, fields.allSatisfy({ $0.count <= longest }) else { return nil }
     let numbers = (fields.map(number) + [0, 0, 0]).map { Int($0) }
     guard zip(numbers, [9999, 12, 31, 23, 59, 59]).allSatisfy({ $0 <= $1 }) else { return nil }
     (year, month, day, hasTime) = (numbers[0], numbers[1], numbers[2], fields.count > 3)
     if fields[0].count == 2, year + month + day > 0 { year += year < 70 ? 2000 : 1900 }
     time = Int64(numbers[3] * 3600 + numbers[4] * 60 + numbers[5]) * MySQLMoment.second
-    if fields.count == 6 { time += rest.takeFraction() }
+    let microseconds = fields.count == 6 ? rest.takeFraction(rules) : 0
     isTruncated = !rest.allSatisfy(isBlank)
+    add(fraction: microseconds)
+  }
+
+  /// A fraction that was rounded to a whole second carries over into the next day, if there is one.
+  mutating func add(fraction: Int64) {
+    time += fraction
+    guard time == MySQLMoment.dayLength else { return }
+    time -= 1
+    guard let moment, !moment.isZero else { return }
+    let next = MySQLMoment(timestamp: moment.timestamp + 1)
+    (year, month, day, time) = (next.year, next.month, next.day, next.time)
+  }
+
+  /// Whether a text is one number, such as `20240229T130500.5`, with no further field.
+  private static func isPacked(_ text: ArraySlice<UInt8>) -> Bool {
+    var rest = text.drop(while: isDigit)
+    if rest.first == UInt8(ascii: "T") { rest = rest.dropFirst().drop(while: isDigit) }
+    if text.count - rest.count >= 12 { _ = rest.takeFraction() }
+    return !rest.contains(where: isDigit) && rest.first.map(isPunctuation) != true
+  }
+
+  /// Whether `DateRules` can change the value of a valid text: it has a seventh decimal, or is the zero date with a time.
+  static func dependsOnRules(_ text: String) -> Bool {
+    if text.utf8.starts(with: "0000-00-00".utf8) { return WrittenDate(text)?.time != 0 }
+    guard let point = text.utf8.lastIndex(of: UInt8(ascii: ".")) else { return false }
+    return text.utf8[point...].dropFirst(7).first ?? 0 >= UInt8(ascii: "5")
   }
 
   /// The fields of `20240229130500` or `20240229T130500`.
@@ -52,7 +84,7 @@ struct WrittenDate {
       rest.removeFirst()
       digits += rest.takeDigits()
     }
-    guard digits.count <= 14, rest.drop(while: isBlank).first.map(isDigit) != true else { return nil }
+    guard digits.count <= 14 else { return nil }
     let yearDigits = digits.count == 8 || digits.count == 14 ? 4 : 2
     return [digits.prefix(yearDigits)]
       + stride(from: yearDigits, to: digits.count, by: 2).prefix(5).map { digits[$0...].prefix(2) }
@@ -62,6 +94,13 @@ struct WrittenDate {
   var moment: MySQLMoment? {
     var moment = MySQLMoment(year: year, month: month, day: day, time: time)
     moment?.hasTime = hasTime
+    return moment
+  }
+
+  /// The fields as they are, even if there is no such day.
+  var unchecked: MySQLMoment {
+    var moment = MySQLMoment(timestamp: .min)
+    (moment.year, moment.month, moment.day, moment.time) = (year, month, day, time)
     return moment
   }
 
@@ -88,20 +127,6 @@ package enum MissingDay: Int64, Sendable {
 }
 
 extension MySQLValue {
-  /// A text or number as the date or time that a comparison uses. What cannot be read is the zero date or zero time.
-  func compared(as target: SQLType, _ missing: MissingDay, _ context: ConversionContext) throws(SQLError)
-    -> StoredValue
-  {
-    let stored = try converted(to: target, context)
-    guard stored.isNull else { return stored }
-    if Kind(target) == .time { return .integer(0) }
-    guard let written = writtenDate(context) else { return .integer(.min) }
-    if missing == .unequal { return .integer(.max - 1) }
-    let next = written.nextTimestamp
-    let instant = target.base == .timestamptz ? context.timeZone.instant(wallClock: next) : next
-    return .integer(missing == .momentBefore ? instant - 1 : instant)
-  }
-
   /// Whether a text or number is no date or time at all, or has more behind it.
   package func isTruncated(as target: SQLType, _ context: ConversionContext) -> Bool {
     guard !value.isNull, !Kind(type).isTemporal else { return false }
@@ -131,9 +156,11 @@ extension ArraySlice<UInt8> {
   }
 
   /// Removes a point with its digits from the start and returns their microseconds.
-  mutating func takeFraction() -> Int64 {
+  mutating func takeFraction(_ rules: DateRules = []) -> Int64 {
     guard first == UInt8(ascii: ".") else { return 0 }
     removeFirst()
-    return fraction(takeDigits())
+    let digits = takeDigits()
+    let goesUp = rules.contains(.rounding) && digits.dropFirst(6).first ?? 0 >= UInt8(ascii: "5")
+    return fraction(digits) + (goesUp ? 1 : 0)
   }
 }

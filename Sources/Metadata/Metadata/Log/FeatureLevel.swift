@@ -135,6 +135,8 @@ package enum FeatureLevel {
   package static let mysqlExpressions: UInt32 = 22
   /// More of MySQL's functions, and MariaDB's rules for fractions of seconds, JSON texts and regular expressions.
   package static let mysqlFunctions: UInt32 = 24
+  /// MySQL's dialect can round fractions of seconds, and its new `timestamp` columns have MariaDB's range.
+  package static let mysqlDates: UInt32 = 25
   /// Casts between `integer` and `oid` wrap around; SIMILAR patterns and web searches are read as in PostgreSQL.
   package static let revisedFunctions: UInt32 = 22
   /// More of PostgreSQL's functions and operators; `to_char` and a few others follow PostgreSQL for unusual arguments.

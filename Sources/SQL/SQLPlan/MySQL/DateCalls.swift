@@ -1,3 +1,4 @@
+import Metadata
 import MySQLValues
 import SQLTree
 import SQLTypes
@@ -13,6 +14,11 @@ struct DateCalls: AnalyzerPart {
     "utc_time": .time,
   ]
 
+  /// They return NULL for February 30, even with ALLOW_INVALID_DATES.
+  private static let dayCounts = [
+    "datediff", "timestampdiff", "to_days", "to_seconds", "dayname", "dayofweek", "weekday", "dayofyear",
+  ]
+
   /// nil for other functions.
   func call(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
     if let type = Self.clocks[name], a.count <= 1 { return try clock(name, type, digits: a.first ?? .integer(0)) }
@@ -23,11 +29,12 @@ struct DateCalls: AnalyzerPart {
     }
     switch (name, a.count) {
     case ("year", 1) where typing.declaredType(of: a[0])?.name == .year: return typing.retyped(a[0], .int8)
-    case ("date", 1): return try cast(a[0], to: .date)
-    case ("time", 1): return try cast(a[0], to: .time.with(modifier: digits(a)))
-    case ("timestamp", 1): return try cast(a[0], to: .timestamp.with(modifier: digits(a)))
+    case ("date", 1): return try dateConversions.cast(a[0], to: .date)
+    case ("time", 1): return try dateConversions.cast(a[0], to: .time.with(modifier: digits(a)))
+    case ("timestamp", 1): return try dateConversions.cast(a[0], to: .timestamp.with(modifier: digits(a)))
     case ("timestamp", 2):
-      return try addingTime(a[1], to: cast(a[0], to: .timestamp.with(modifier: digits([a[0]]))), sign: 1)
+      return try addingTime(
+        a[1], to: dateConversions.cast(a[0], to: .timestamp.with(modifier: digits([a[0]]))), sign: 1)
     case ("addtime", 2), ("subtime", 2): return try addingTime(a[1], to: a[0], sign: name == "addtime" ? 1 : -1)
     case ("_date_add", 4): return try adding(a[1], a[2].literal?.textValue ?? "", to: a[0], sign: a[3])
     case ("add_months", 2): return try adding(a[1], "month", to: a[0], sign: .integer(1))
@@ -39,9 +46,19 @@ struct DateCalls: AnalyzerPart {
     case ("str_to_date", 2):
       if case .parameter = a[1] { analyzer.dependencies.needsLiterals = true }
       let type = a[1].unwrapped.literal?.textValue.map { DateFormat($0).resultType } ?? .timestamp.with(modifier: 6)
-      let date = try typing.mysqlFunction("_str_to_date", a + type.literals + [.integer(rules.rawValue)], as: type)
+      let date = try typing.mysqlFunction(
+        "_str_to_date", a + type.literals + [.integer(dateConversions.rules.rawValue)], as: type)
       // Unlike a cast's zero date, this one is also NULL in a comparison.
-      return typing.retyped(nonzero(date), type)
+      return typing.retyped(dateConversions.nonzero(date), type)
+    case ("last_day", 1) where !a[0].kind.isTemporal && analyzer.hasRevisedDates:
+      return try typing.mysqlFunction("_last_day", a)
+    case ("_day_second", 2):
+      try requireLevel(FeatureLevel.mysqlDates, for: "CAST AS INTERVAL", at: -1)
+      return try typing.mysqlFunction(name, a)
+    case _ where analyzer.mysql?.contains(.allowInvalidDates) == true && Self.dayCounts.contains(name):
+      return try analyzer.inDialect(analyzer.mysql?.subtracting(.allowInvalidDates)) { () throws(SQLError) in
+        try typing.mysqlFunction(name, a)
+      }
     case ("week", 1): return try typing.mysqlFunction(name, a + [.integer(analyzer.mysqlSettings.weekMode)])
     case ("extract", 2):
       let unit = a[0].literal?.textValue ?? ""
@@ -104,6 +121,10 @@ struct DateCalls: AnalyzerPart {
   /// ROUND, TRUNCATE, FLOOR or CEILING of a time or timestamp; nil for other calls.
   func rounding(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
     guard a[0].kind == .time || a[0].kind == .moment else { return nil }
+    if a[0].type.base == .timestamptz, analyzer.hasRevisedDates {
+      return try rounding(
+        name, [typing.converted(a[0], to: .timestamp.with(modifier: a[0].type.modifier))] + a.dropFirst())
+    }
     let wanted = try typing.converted(a.count > 1 ? a[1] : .integer(0), to: .int8)
     let digits = wanted.literal?.integerValue.map { Int32(min(6, max(0, $0))) } ?? a[0].type.modifier
     let arguments = [typing.retyped(a[0], .int8), wanted, .text(name), .integer(a[0].kind == .time ? 1 : 0)]
@@ -120,38 +141,6 @@ struct DateCalls: AnalyzerPart {
     }
     return try typing.converted(
       typing.apply("_seconds", [value], .numeric), to: digits == 0 ? .int8 : .decimal([digits < 0 ? 6 : Int(digits)]))
-  }
-
-  // MARK: Casts
-
-  private var rules: DateRules {
-    guard let mode = analyzer.mysql else { return [] }
-    let isStored = mode.contains(.strictComparisons) && [.values, .updateSource, .select].contains(analyzer.clause)
-    return [isStored ? .strict : [], mode.contains(.zeroInDate) ? .zeroInDate : []]
-  }
-
-  /// A conversion that the statement has written, to which `sql_mode` applies.
-  func cast(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
-    let result = try typing.converted(value, to: type, rules)
-    guard value.kind.isTemporal else { return nonzero(result) }
-    // The zero date of a column is also NULL in a comparison.
-    return value.relations.isEmpty || nonzero(result) == result ? result : typing.retyped(nonzero(result), type)
-  }
-
-  /// With NO_ZERO_DATE, the zero date becomes NULL. A strict write keeps it, so that its column rejects it.
-  func nonzero(_ date: TypedExpression) -> TypedExpression {
-    let zero = StoredValue.integer(date.kind == .date ? CivilCalendar.dateNegativeInfinity : .min)
-    guard analyzer.mysql?.intersection([.noZeroDate, .strictComparisons]) == .noZeroDate,
-      [.date, .moment].contains(date.kind),
-      date.literal ?? zero == zero
-    else { return date }
-    return typing.call("_nonzero", [date, .constant(zero, date.type)], date.type, .inline("nullif($1, $2)"))
-  }
-
-  /// A comparison sees the zero date that a cast shows as NULL. An expression that may be a group's key stays as it is.
-  func comparand(_ value: TypedExpression) -> TypedExpression {
-    guard value.relations.isEmpty || [.whereClause, .joinOn].contains(analyzer.clause) else { return value }
-    return value.marked(as: "_nonzero") ?? value.marked(as: "_date_text") ?? value
   }
 
   // MARK: Fractions of seconds
@@ -194,7 +183,7 @@ extension AnalyzerPart {
 
 extension TypedExpression {
   /// The first argument, if this is a call of that name.
-  fileprivate func marked(as name: String) -> TypedExpression? {
+  func marked(as name: String) -> TypedExpression? {
     if case .call(let call) = self, call.signature.name == name { call.arguments.first } else { nil }
   }
 }

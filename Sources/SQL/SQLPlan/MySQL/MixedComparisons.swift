@@ -10,20 +10,31 @@ struct MixedComparisons: AnalyzerPart {
   /// IN compares each item by its own type, so `'b' IN ('a', 1)` is false. nil if one type serves for all.
   func inList(_ operands: [TypedExpression], isNegated: Bool) throws(SQLError) -> TypedExpression? {
     let (value, items) = (operands[0], operands.dropFirst())
-    guard Self.isString(value), !items.allSatisfy(Self.isString), analyzer.hasRevisedCalls, !value.isVolatile,
-      items.contains(where: { Self.isString($0) && !$0.isNullLiteral })
+    let mayMeetDates = (value.kind == .time || value.kind.isNumber) && analyzer.hasRevisedDates
+    func isAlike(_ item: TypedExpression) -> Bool {
+      mayMeetDates ? !item.kind.isTemporal || item.kind == value.kind : Self.isString(item)
+    }
+    guard Self.isString(value) || mayMeetDates, !items.allSatisfy(isAlike), analyzer.hasRevisedCalls, !value.isVolatile,
+      items.contains(where: { isAlike($0) && !$0.isNullLiteral })
     else { return nil }
-    let tests = try [true, false].map { areStrings throws(SQLError) in
-      let values = try typing.comparable([value] + items.filter { Self.isString($0) == areStrings })
+    let tests = try [true, false].map { areAlike throws(SQLError) in
+      let values = try typing.comparable([value] + items.filter { isAlike($0) == areAlike })
       return TypedExpression.inList(values[0], Array(values.dropFirst()), isNegated: isNegated)
     }
     return isNegated ? .and(tests) : .or(tests)
   }
 
-  /// BETWEEN compares both bounds as numbers if one is a number.
+  /// BETWEEN compares both bounds as dates if one is a date, or else as numbers if one is a number.
   func operand(_ value: TypedExpression, between low: TypedExpression, _ high: TypedExpression) throws(SQLError)
     -> TypedExpression
   {
+    if analyzer.mysql != nil, !value.kind.isTemporal, low.kind.isTemporal != high.kind.isTemporal,
+      analyzer.hasRevisedDates,
+      typing.declaredType(of: value)?.name != .year
+    {
+      return try dateConversions.compared(
+        value, as: low.kind == .time || high.kind == .time ? .time : .timestamp, .momentBefore)
+    }
     guard analyzer.mysql != nil, value.kind == .text, analyzer.hasRevisedCalls,
       low.kind.isNumber && high.kind == .text || low.kind == .text && high.kind.isNumber
     else { return value }
@@ -48,7 +59,8 @@ struct MixedComparisons: AnalyzerPart {
       let isValid = value.kind.isTemporal || value.literal == nil && value.type == .unknown
       return try typing.converted(
         isValid
-          ? dates.comparand(value) : typing.compared(value, as: type == .date ? .timestamp : type.base, .momentBefore),
+          ? dateConversions.comparand(value, .momentBefore)
+          : dateConversions.compared(value, as: type == .date ? .timestamp : type.base, .momentBefore),
         to: type)
     }
     return (type, converted)

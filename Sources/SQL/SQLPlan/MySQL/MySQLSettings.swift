@@ -10,6 +10,8 @@ package struct MySQLSettings: Sendable, Hashable {
   package var quotientDigits = MySQLType.quotientDigits
   /// `default_week_format`.
   package var weekMode = 0
+  /// TIME_ROUND_FRACTIONAL, for views.
+  package var roundsTimes = false
   /// `sql_auto_is_null`.
   package var isAutoNull = false
 

@@ -61,7 +61,7 @@ struct RevisedCalls: AnalyzerPart {
   /// nil if the cast has not changed.
   func cast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression? {
     switch type.name {
-    case .date, .time, .datetime: return try dates.cast(value, to: type.stored)
+    case .date, .time, .datetime: return try dateConversions.cast(value, to: type.stored)
     case .bigint where value.kind == .text && value.type != .json:
       guard try typing.labelNumber(value) == nil else { return nil }
       let bits = try typing.mysqlFunction("_text_bits", [typing.numericText(value, for: .int8)])
@@ -93,9 +93,12 @@ struct RevisedCalls: AnalyzerPart {
     guard case .window(var call) = value else { return value }
     let name = call.signature.name
     if name == "cume_dist" || name == "percent_rank" { return typing.declaring(value, as: .double(scales: [10])) }
+    if dates.hasFraction(call.type), ["lag", "lead", "first_value", "last_value", "nth_value"].contains(name) {
+      call.type = dates.withFraction(call.type, of: Array(call.arguments.prefix(1) + call.arguments.dropFirst(2)))
+    }
     guard let place = ["ntile": 0, "lag": 1, "lead": 1, "nth_value": 1][name], place < call.arguments.count,
       case let count = call.arguments[place], count.isNullLiteral || !count.relations.isEmpty
-    else { return value }
+    else { return .window(call) }
     let standard = TypedExpression.constant(.integer(name == "nth_value" ? 1 : 0), count.type)
     call.arguments[place] = count.isNullLiteral ? standard : .coalesce([count, standard], count.type)
     return .window(call)

@@ -91,6 +91,7 @@ extension TypeResolver {
         )
       }
     }
+    if function.takesDateRules { values += dateConversions.rulesArgument(letters, arguments) }
     let type = resultType ?? Self.types[function.result] ?? .text.with(collation: collation)
     let result =
       if let sql = function.sql { call(name, values, type, .inline(sql)) } else {
@@ -204,7 +205,7 @@ extension TypeResolver {
       let others = (2...a.count).map { ", $\($0)" }.joined()
       let sql = "\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"
       let result = try computing(type, from: values) { call(name, $0, type, .inline(sql)) }
-      return analyzer.hasRevisedCalls ? dates.nonzero(result) : result
+      return analyzer.hasRevisedCalls ? dateConversions.nonzero(result) : result
     case ("like", 3)
     where analyzer.hasRevisedCalls && mysql?.contains(.noBackslashEscapes) != true
       && (a[2].isNullLiteral || a[2].literal == .text("")):

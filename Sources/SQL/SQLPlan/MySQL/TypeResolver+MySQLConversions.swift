@@ -6,7 +6,7 @@ import SQLTypes
 // MySQL converts every type to every other one. These functions make the conversions explicit, so that the rest of the
 // planner sees only what PostgreSQL's rules allow.
 extension TypeResolver {
-  func converted(_ value: TypedExpression, to target: SQLType, _ rules: DateRules = []) throws(SQLError)
+  func converted(_ value: TypedExpression, to target: SQLType, _ rules: DateRules? = nil) throws(SQLError)
     -> TypedExpression
   {
     let (source, kind) = (value.type, MySQLValue.Kind(target))
@@ -40,10 +40,7 @@ extension TypeResolver {
       return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
     }
     let checked = try kind.isNumber ? numericText(value, for: target) : refusingInvalidDates(value, for: target)
-    if kind.isTemporal, !value.kind.isTemporal, analyzer.hasRevisedCalls {
-      let arguments = [checked] + source.literals + target.literals + [.integer(rules.rawValue)]
-      return try apply("_temporal" + MySQLFunction.revisedSuffix, arguments, target)
-    }
+    if kind.isTemporal, let date = try dateConversions.converted(checked, to: target, rules) { return date }
     if target == .int8, value.kind == .double || value.kind == .text && source != .json, analyzer.hasRevisedCalls {
       return try apply("_integer" + MySQLFunction.revisedSuffix, [checked] + source.literals, target)
     }
@@ -203,12 +200,9 @@ extension TypeResolver {
   func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
     let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(values)))
     let type = try comparisonType(values)
-    return try values.enumerated().map { place, value throws(SQLError) in
+    if MySQLValue.Kind(type).isTemporal { return try dateConversions.comparable(values, as: type, by: symbol) }
+    return try values.map { value throws(SQLError) in
       var value = value
-      if MySQLValue.Kind(type).isTemporal {
-        return try compared(
-          dates.comparand(value), as: type, MissingDay(symbol, isLeft: place == 0))
-      }
       if MySQLValue.Kind(type) == .text, value.kind == .bytes {
         value =
           if let text = try latin1.text(value, as: type) { text } else {
@@ -240,9 +234,9 @@ extension TypeResolver {
     if case .table(let table) = analyzer.rangeTable[relation].source { mayPrune = planner.image.isDivided(table) }
     return try values.map { value throws(SQLError) in
       guard value.relations.isEmpty, !value.isNullLiteral, !value.isVolatile, !value.hasAggregate, !value.hasWindow,
-        value.kind.isNumber || value.kind == .text || value.type == .unknown
+        value.kind.isNumber || value.kind == .text || value.kind.isTemporal && analyzer.hasRevisedDates
       else { return value }
-      if let literal = value.literal {
+      if let literal = value.literal, !analyzer.hasRevisedDates {
         let year = MySQLValue(literal, value.type).double()
         guard let whole = Int(exactly: year), (1...99).contains(whole) else { return value }
         return .integer(whole + (whole < 70 ? 2000 : 1900))
@@ -251,34 +245,12 @@ extension TypeResolver {
       if case .parameter = value, planner.session.variables == nil, mayPrune {
         throw SQLError(.featureNotSupported, "a shared plan cannot compare a parameter with a year")
       }
+      if analyzer.hasRevisedDates { return try mysqlFunction("_compared_year", [value]) }
       let century = call(
         "century", [try converted(value, to: .float8)], .int8,
         .inline("(CASE WHEN $1 BETWEEN 1 AND 69 THEN 2000 WHEN $1 BETWEEN 70 AND 99 THEN 1900 ELSE 0 END)"))
       return try arithmetic("+", value, century)
     }
-  }
-
-  /// A value as the date or time that it is compared with.
-  func compared(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay) throws(SQLError)
-    -> TypedExpression
-  {
-    // The session binds a parameter only if it is a valid date.
-    let isOpen = value.type == .unknown && value.literal == nil
-    if isOpen || value.isNullLiteral || value.kind.isTemporal || type == .date { return try converted(value, to: type) }
-    if mysql?.contains(.strictComparisons) == true, let literal = value.literal.map({ MySQLValue($0, value.type) }),
-      literal.isTruncated(as: type, .standard)
-    {
-      throw SQLError(
-        .invalidDatetimeFormat, "Truncated incorrect \(type == .time ? "time" : "datetime") value: '\(literal.text())'")
-    }
-    if let literal = value.literal, value.type == .unknown,
-      MySQLValue(literal, .unknown).exactly(as: type, .standard) != nil
-    {
-      return try converted(value, to: type)
-    }
-    let source = try value.kind == .other ? converted(value, to: .text) : value
-    return try apply(
-      "_compared", [source] + source.type.literals + type.literals + [.integer(Int(missing.rawValue))], type)
   }
 
   /// Whether texts are taken as bytes beside these values. Literals and parameters of bytes give way to a text column.
@@ -354,6 +326,7 @@ extension TypeResolver {
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
     fit.takesLargeValues = stored == .unsignedBigint
     (fit.replaces, fit.isRevised) = (replacing, isRevised)
+    if isRevised, analyzer.hasRevisedDates { fit.setDateRules(mode) }
     fit.meetsZeroInDate =
       isRevised && !fit.isStrict && mode.contains(.zeroInDate) && [.date, .datetime].contains(type.name)
     let checked = try apply(

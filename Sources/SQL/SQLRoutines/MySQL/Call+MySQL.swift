@@ -145,7 +145,8 @@ extension Call {
     else { throw SQLError(mysql: 1054, "Unknown column '\(name)' in 'NEW'") }
     let type = seen.table.columns[index].type
     let fitting =
-      seen.declared(index) == nil ? value : try fitted(value, from: source, routine.program.fit(seen.type(index), name))
+      seen.declared(index) == nil
+      ? value : try fitted(value, from: source, routine.program.fit(seen.type(index), name, isVariable: false))
     variables[0].fields?[index] = try interpreter.convert(fitting, to: type).stored
     if fitting.isNull { mysql.nulledColumns.insert(index) }
   }

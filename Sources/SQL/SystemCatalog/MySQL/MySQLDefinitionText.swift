@@ -93,6 +93,8 @@ package struct MySQLDefinitionText: CatalogPart {
       column.type.folding == order.former
     {
       words.append(MySQLDefinition.Column.OlderOrder.unrevised.mark)
+    } else if seen.declared(index)?.name == .timestamp, !type.isLimited, image.featureLevel >= FeatureLevel.mysqlDates {
+      words.append(MySQLDefinition.Column.OlderOrder.unrevised.mark)
     }
     return words.filter { !$0.isEmpty }.joined(separator: " ")
   }

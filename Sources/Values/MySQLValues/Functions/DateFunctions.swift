@@ -1,26 +1,8 @@
 import SQLTypes
 
-/// What `sql_mode` says about a date that a function reads. It is passed as an argument.
-package struct DateRules: OptionSet, Sendable {
-  package var rawValue: Int
-  package init(rawValue: Int) { self.rawValue = rawValue }
-
-  /// An invalid date is an error instead of NULL.
-  package static let strict = DateRules(rawValue: 1)
-  /// MariaDB would return a date such as `2024-02-00`, which Kunlog cannot represent.
-  package static let zeroInDate = DateRules(rawValue: 2)
-
-  /// nil if there is no such day.
-  func moment(_ date: WrittenDate?) throws(SQLError) -> MySQLMoment? {
-    guard let date, date.moment == nil, contains(.zeroInDate) else { return date?.moment }
-    throw SQLError(
-      .featureNotSupported, "The date '\(date.unchecked.dateText)' is not supported, because its month or day is zero")
-  }
-}
-
 /// The functions of dates and times that begin at feature level 24.
 enum DateFunctions {
-  static let all = conversions + fields + sums + makers
+  static let all = conversions + fields + sums + makers + later
 
   private static let second = MySQLMoment.second
 
@@ -28,20 +10,16 @@ enum DateFunctions {
   private static let conversions: [MySQLFunction] = [
     MySQLFunction("_temporal", "wiii>m") { a throws(SQLError) in
       let (value, type, rules) = (a.value(0), a.type(3), DateRules(rawValue: a.small(5)))
-      let result =
-        try type.base == .time
-        ? DateOrTime(value, .time, a.context)?.time : rules.moment(value.dateFields(a.context))?.timestamp
-      guard result != nil || !rules.contains(.strict) else {
-        throw SQLError(.invalidDatetimeFormat, "Incorrect datetime value: '\(value.text(a.context).prefix(128))'")
-      }
-      return try stored(result, as: type, a.context)
+      let result = try rules.converted(value, to: type, a.context).value
+      guard !result.isNull || !rules.contains(.strict) else { throw incorrect(a) }
+      return result
     },
     MySQLFunction("_str_to_date", "ttiii>m") { a throws(SQLError) in
       let (type, rules) = (a.type(2), DateRules(rawValue: a.small(4)))
       let date = DateReader.read(a.text(0), by: DateFormat(a.text(1)))
       let result =
         try type.base == .time
-        ? date.map { Int64($0.day) * MySQLMoment.dayLength + $0.time } : rules.moment(date)?.timestamp
+        ? date.map { Int64($0.day) * MySQLMoment.dayLength + $0.time } : rules.moment(date, for: type)?.timestamp
       guard result != nil && date?.isTruncated == false || !rules.contains(.strict) else {
         throw SQLError(
           mysql: result == nil ? 1411 : 1292,
@@ -50,6 +28,10 @@ enum DateFunctions {
       return try stored(result, as: type, a.context)
     },
   ]
+
+  private static func incorrect(_ a: MySQLArguments) -> SQLError {
+    SQLError(.invalidDatetimeFormat, "Incorrect datetime value: '\(a.value(0).text(a.context).prefix(128))'")
+  }
 
   /// - Parameter value: a time if the type is one, and otherwise a timestamp.
   private static func stored(_ value: Int64?, as type: SQLType, _ context: ConversionContext) throws(SQLError)
@@ -64,7 +46,9 @@ enum DateFunctions {
     _ names: String, _ signature: String = "w>i",
     _ body: @escaping @Sendable (WrittenDate, MySQLArguments) -> StoredValue
   ) -> MySQLFunction {
-    MySQLFunction(names, signature) { a in a.value(0).dateFields(a.context).map { body($0, a) } ?? .null }
+    MySQLFunction.withRules(names, signature) { a in
+      a.value(0).dateFields(a.context, a.dateRules).map { body($0, a) } ?? .null
+    }
   }
 
   private static func formatted(_ date: WrittenDate, _ text: String) -> StoredValue {
@@ -100,10 +84,10 @@ enum DateFunctions {
     },
     ofFields("_year_month") { date, _ in StoredValue(date.year * 100 + date.month) },
     // EXTRACT with a unit from DAY to MICROSECOND. The hours of a time carry over into days.
-    MySQLFunction("_extract", "wt>i") { a in
+    MySQLFunction.withRules("_extract", "wt>i") { a in
       let time: Int64
       let isPacked = !a.text(3).hasPrefix("day") && a[0].textValue.flatMap { Double($0) } != nil
-      switch DateOrTime(a.value(0), isPacked ? .duration : .day, a.context) {
+      switch a.dateOrTime(0, isPacked ? .duration : .day) {
       case nil: return .null
       case .date(let date): time = Int64(date.day) * MySQLMoment.dayLength + date.time
       case .time(let duration): time = duration
@@ -123,6 +107,11 @@ enum DateFunctions {
 
   /// From the arguments 3 to 5: amount, unit, and 1 or -1.
   private static func interval(_ a: MySQLArguments) -> MySQLInterval? {
+    if a.dateRules.contains(.revised), a.text(4).hasSuffix("_microsecond"),
+      a.text(3).split(whereSeparator: { !$0.isNumber }).contains(where: { UInt64($0) == nil })
+    {
+      return nil
+    }
     let amount = StoredValue.text(String(a.text(3).drop(while: \.isWhitespace)))
     return MySQLInterval(MySQLArguments(values: [.null, amount, a[4], a[5]], context: a.context))
   }
@@ -132,24 +121,36 @@ enum DateFunctions {
     return MySQLFunction.timestamp(interval?.added(to: moment)).integerValue
   }
 
+  /// The first argument and its sum with the interval.
+  private static func sum(_ a: MySQLArguments) throws(SQLError) -> (start: WrittenDate, end: Int64)? {
+    let date = a.value(0).dateFields(a.context, a.dateRules)
+    if let date, let end = sum(date, interval(a)) { return (date, end) }
+    guard a.dateRules.contains(.strict), interval(a) != nil else { return nil }
+    throw date?.moment?.isZero == false
+      ? SQLError(mysql: 1441, "Datetime function: datetime field overflow") : incorrect(a)
+  }
+
   private static let sums: [MySQLFunction] = [
-    ofFields("_add", "wtti>m") { date, a in StoredValue(sum(date, interval(a))) },
-    MySQLFunction("_add_to_time", "wtti>h") { a in
+    MySQLFunction.withRules("_add", "wtti>m") { a throws(SQLError) in StoredValue(try sum(a)?.end) },
+    MySQLFunction.withRules("_add_to_time", "wtti>h") { a throws(SQLError) in
       guard let interval = interval(a), interval.months == 0 else { return .null }
       let sum = a.time(0) + interval.microseconds
-      return abs(sum) <= MySQLTime.limit ? .integer(sum) : .null
+      guard abs(sum) > MySQLTime.limit else { return .integer(sum) }
+      guard a.dateRules.contains(.strict) else { return .null }
+      throw SQLError(mysql: 1441, "Datetime function: time field overflow")
     },
     // The last argument is the least number of digits of the fraction.
-    ofFields("_add_to_text", "wttii>t") { date, a in
-      guard let sum = sum(date, interval(a)).map(MySQLMoment.init(timestamp:)) else { return .null }
+    MySQLFunction.withRules("_add_to_text", "wttii>t") { a throws(SQLError) in
+      guard let (date, end) = try Self.sum(a) else { return .null }
+      let sum = MySQLMoment(timestamp: end)
       guard date.hasTime || !MySQLInterval.isOfDays(a.text(4)) else { return .text(sum.dateText) }
       let written = MySQLValue.Kind(a.type(1)).isNumber ? 0 : a.value(0).writtenFractionDigits
       return .text(sum.text(digits: max(a.small(6), written)))
     },
     // The last arguments are 1 or -1, and the digits of the fraction or -1.
-    MySQLFunction("_add_time", "wwii>t") { a in
-      guard case .time(let duration)? = DateOrTime(a.value(3), .duration, a.context),
-        let start = DateOrTime(a.value(0), .time, a.context)
+    MySQLFunction.withRules("_add_time", "wwii>t") { a in
+      guard case .time(let duration)? = a.dateOrTime(3, .duration),
+        let start = a.dateOrTime(0, .time)
       else { return .null }
       let (amount, digits) = (duration * a.integer(6).signum(), a.small(7) < 0 ? nil : a.small(7))
       guard case .date(let date) = start else {
@@ -158,8 +159,8 @@ enum DateFunctions {
       let end = sum(date, MySQLInterval(microseconds: amount))
       return StoredValue(end.map { MySQLMoment(timestamp: $0).text(digits: digits) })
     },
-    MySQLFunction("timediff", "ww>h") { a in
-      switch (DateOrTime(a.value(0), .time, a.context), DateOrTime(a.value(3), .time, a.context)) {
+    MySQLFunction.withRules("timediff", "ww>h") { a in
+      switch (a.dateOrTime(0, .time), a.dateOrTime(3, .time)) {
       case (.date(let one), .date(let other)) where one.hasTime == other.hasTime:
         let stamps = [one, other].map {
           $0.month == 0 ? MySQLMoment.range.lowerBound + $0.time : $0.unchecked.timestamp
@@ -208,6 +209,32 @@ enum DateFunctions {
     "internal": ("%Y%m%d", "%H%i%s", "%Y%m%d%H%i%s"),
   ]
 
+  /// These begin at feature level 25.
+  private static let later: [MySQLFunction] = [
+    MySQLFunction.withRules("_last_day", "w>d") { a in
+      guard let date = a.value(0).dateFields(a.context, a.dateRules.subtracting(.rounding)), date.month > 0,
+        date.day > 0 || a.dateRules.contains(.zeroInDate)
+      else { return .null }
+      let last = CivilCalendar.length(ofMonth: date.month, year: date.year)
+      return .integer(CivilCalendar.days(year: date.year, month: date.month, day: last))
+    },
+    // CAST(… AS INTERVAL DAY_SECOND(n)).
+    MySQLFunction.withRules("_day_second", "wi>t") { a in
+      let isPacked = a[0].textValue.flatMap { Double($0) } != nil
+      guard case .time(let time)? = a.dateOrTime(0, isPacked ? .duration : .day) else { return .null }
+      let (days, rest) = abs(time).quotientAndRemainder(dividingBy: MySQLMoment.dayLength)
+      return .text((time < 0 ? "-" : "") + (days > 0 ? "\(days) " : "") + MySQLTime.text(rest, digits: a.small(3)))
+    },
+    // A constant beside a YEAR column: the year that the column would store for it, or else its number.
+    MySQLFunction("_compared_year", "v>i") { a in
+      let value = a.value(0)
+      if MySQLValue.Kind(value.type).isTemporal { return StoredValue(value.moment(a.context)?.year) }
+      let fit = ColumnFit(MySQLType(.year), column: "", isStrict: true)
+      let number = MySQLValue.integer(value.integer(a.context))
+      return (try? fit.fitted(value, a.context)) ?? (try? fit.fitted(number, a.context)) ?? number.value
+    },
+  ]
+
   private static let makers: [MySQLFunction] = [
     MySQLFunction("from_days", "i>d") { a in
       guard a.integer(0) != 0 else { return .null }
@@ -219,29 +246,21 @@ enum DateFunctions {
       let days = CivilCalendar.days(year: fullYear(a.small(0)), month: 1, day: 1) + Int64(a.small(1) - 1)
       return days <= MySQLMoment.range.upperBound / MySQLMoment.dayLength ? .integer(days) : .null
     },
-    MySQLFunction("sec_to_time", "n>h") { a in
+    MySQLFunction.withRules("sec_to_time", "n>h") { a in
       .integer(MySQLTime.clamped(a.microseconds(0) ?? (a.decimal(0).isNegative ? .min : .max)))
     },
-    MySQLFunction.ofDate("convert_tz", "mtt>m") { date, a in
-      guard !a.text(1).allSatisfy(\.isNumber), !a.text(2).allSatisfy(\.isNumber),
+    MySQLFunction.withRules("convert_tz", "mtt>m") { a in
+      guard let date = a.moment(0), !a.text(1).allSatisfy(\.isNumber), !a.text(2).allSatisfy(\.isNumber),
         let from = a.context.zone(mysqlName: a.text(1)), let to = a.context.zone(mysqlName: a.text(2))
       else { return .null }
       // A time before 1970 is not converted.
-      let instant = from.instant(wallClock: date.timestamp)
-      return instant < -CivilCalendar.unixEpochMicroseconds ? a[0] : MySQLFunction.timestamp(to.wallClock(at: instant))
+      let instant = a.dateRules.instant(wallClock: date.timestamp, in: from).value
+      let first = (a.dateRules.contains(.revised) ? second : 0) - CivilCalendar.unixEpochMicroseconds
+      return instant < first ? a[0] : MySQLFunction.timestamp(to.wallClock(at: instant))
     },
     MySQLFunction("get_format", "tt>t") { a in
       guard let (date, time, both) = formats[a.text(1).lowercased()] else { return .null }
       return .text(a.text(0) == "date" ? date : a.text(0) == "time" ? time : both)
     },
   ]
-}
-
-extension WrittenDate {
-  /// The fields as they are, even if there is no such day.
-  fileprivate var unchecked: MySQLMoment {
-    var moment = MySQLMoment(timestamp: .min)
-    (moment.year, moment.month, moment.day, moment.time) = (year, month, day, time)
-    return moment
-  }
 }

@@ -15,6 +15,18 @@ extension MySQLFunction {
     MySQLFunction(names, signature) { a in a.moment(0).map { value($0, a) } ?? .null }
   }
 
+  /// A function whose arguments are followed by `DateRules`, except in stored expressions from before feature level 25.
+  static func withRules(_ names: String, _ signature: String, _ body: @escaping Body) -> MySQLFunction {
+    let count = signature.dropLast(2).reduce(0) { $0 + ($1 == "w" ? 3 : 1) }
+    var function = MySQLFunction(names, signature) { given throws(SQLError) in
+      var a = given
+      a.dateRules = DateRules(rawValue: a.small(count))
+      return try body(a)
+    }
+    function.takesDateRules = true
+    return function
+  }
+
   static func timestamp(_ value: Int64?) -> StoredValue {
     StoredValue(value.flatMap { MySQLMoment.range.contains($0) ? $0 : nil })
   }
@@ -54,14 +66,16 @@ extension MySQLFunction {
   ]
 
   private static let makers: [MySQLFunction] = [
-    MySQLFunction("maketime", "iin>h") { a in
-      guard (0..<60).contains(a.small(1)), let seconds = a.microseconds(2), (0..<60 * second).contains(seconds) else {
+    withRules("maketime", "iin>h") { a in
+      guard (0..<60).contains(a.small(1)), let seconds = a.microseconds(2), seconds >= 0,
+        a.decimal(2) < NumericValue(60)
+      else {
         return .null
       }
       let time = Int64(min(999, abs(a.small(0))) * 60 + a.small(1)) * 60 * second + seconds
       return .integer(MySQLTime.clamped(a.small(0) < 0 ? -time : time))
     },
-    MySQLFunction("from_unixtime", "n>m") { a in
+    withRules("from_unixtime", "n>m") { a in
       guard let since = a.microseconds(0), since >= 0,
         let instant = timestamp(since - CivilCalendar.unixEpochMicroseconds).integerValue
       else { return .null }
@@ -73,7 +87,12 @@ extension MySQLFunction {
 extension MySQLArguments {
   /// An argument of seconds.
   func microseconds(_ place: Int) -> Int64? {
-    try? decimal(place).multiplied(by: NumericValue(1_000_000)).truncated(toScale: 0).int64Value
+    guard let exact = try? decimal(place).multiplied(by: NumericValue(1_000_000)) else { return nil }
+    return (dateRules.contains(.rounding) ? exact.rounded(toScale: 0) : exact.truncated(toScale: 0)).int64Value
+  }
+
+  func dateOrTime(_ place: Int, _ preference: DateOrTime.Preference) -> DateOrTime? {
+    DateOrTime(value(place), preference, context, dateRules)
   }
 }
 

@@ -21,6 +21,8 @@ package struct MySQLFunction: Sendable {
   package private(set) var sql: String?
   private(set) var body: Body?
   private(set) var acceptsNull = false
+  /// Whether `DateRules` can follow its arguments.
+  package internal(set) var takesDateRules = false
 
   init(_ names: String, _ signature: String, acceptsNull: Bool = false, _ body: Body?) {
     self.names = names.split(separator: ",").map(String.init)
@@ -86,11 +88,11 @@ package struct MySQLFunction: Sendable {
     MySQLFunction("_convert", "tiiii>t") { a throws(SQLError) in
       try MySQLValue(a[0], a.type(1)).converted(to: a.type(3), a.context)
     },
-    // The last argument is a `MissingDay`.
+    // The last arguments are a `MissingDay` and, from feature level 25 on, the `DateRules`.
     MySQLFunction("_compared", "tiiiii>m") { a throws(SQLError) in
       guard MySQLValue.Kind(a.type(3)).isTemporal else { return .null }
-      return try MySQLValue(a[0], a.type(1)).compared(
-        as: a.type(3), MissingDay(rawValue: a.integer(5)) ?? .unequal, a.context)
+      return try DateRules(rawValue: a.small(6)).compared(
+        a.value(0), as: a.type(3), MissingDay(rawValue: a.integer(5)) ?? .unequal, a.context)
     },
     MySQLFunction("_existing_date", "tii>t") { a throws(SQLError) in
       let value = MySQLValue(a[0], a.type(1))
@@ -112,6 +114,7 @@ struct MySQLArguments {
   let values: [StoredValue]
   let context: ConversionContext
   var readsEscapedZero = false
+  var dateRules: DateRules = []
 
   var count: Int { values.count }
   subscript(place: Int) -> StoredValue { place < count ? values[place] : .null }

@@ -1,0 +1,161 @@
+import Metadata
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// Converts values to dates and times: for arguments, casts and comparisons.
+struct DateConversions: AnalyzerPart {
+  let analyzer: Analyzer
+
+  private static let conversion = "_temporal" + MySQLFunction.revisedSuffix
+
+  /// The rules of a conversion that the statement has not written.
+  var implicitRules: DateRules {
+    guard analyzer.hasRevisedDates else { return [] }
+    let rounds =
+      analyzer.viewDepth > 0 ? analyzer.mysqlSettings.roundsTimes : analyzer.mysql?.contains(.roundsTimes) == true
+    return [.revised, .firstInstant, rounds ? .rounding : []]
+  }
+
+  /// The rules of casts and functions, to which all of `sql_mode` applies.
+  var rules: DateRules {
+    guard let mode = analyzer.mysql else { return implicitRules }
+    // A condition may be tested on rows that MariaDB would skip.
+    let isStored = mode.contains(.strictComparisons) && !isInCondition
+    return [implicitRules, isStored ? .strict : [], mode.contains(.zeroInDate) ? .zeroInDate : []]
+  }
+
+  private var isInCondition: Bool { [.whereClause, .joinOn].contains(analyzer.clause) }
+
+  /// The last argument of a function that takes rules. It is left out where it has no effect, so that older indexes still apply.
+  func rulesArgument(_ letters: [Character], _ arguments: [TypedExpression]) -> [TypedExpression] {
+    guard analyzer.hasRevisedDates else { return [] }
+    let readsOnlyDates = letters[0] == "w" && zip(letters, arguments).allSatisfy { $0 != "w" || $1.kind.isTemporal }
+    return readsOnlyDates && !rules.contains(.strict) ? [] : [.integer(rules.rawValue)]
+  }
+
+  /// nil if no rule applies to the conversion.
+  func converted(_ value: TypedExpression, to type: SQLType, _ given: DateRules?) throws(SQLError) -> TypedExpression? {
+    let rules = given ?? implicitRules
+    let needsInstant = type.base == .timestamptz && value.type.oid != type.oid && rules.contains(.firstInstant)
+    guard analyzer.hasRevisedCalls, !value.kind.isTemporal || needsInstant || rules.contains([.cast, .rounding])
+    else { return nil }
+    let value = try type.base == .time ? value : withZeroMonth(value)
+    let arguments = [value] + value.type.literals + type.literals + [.integer(rules.rawValue)]
+    let result = try typing.apply(Self.conversion, arguments, type)
+    // A comparison needs the text of an invalid date.
+    guard result.isNullLiteral, rules.contains(.cast) else { return result }
+    return typing.call(Self.conversion, [.text(Self.conversion)] + arguments, type, .mysqlCall)
+  }
+
+  /// As a date, the YEAR 2024 is `2024-00-00`.
+  private func withZeroMonth(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard value.type == .int2, analyzer.hasRevisedDates, typing.declaredType(of: value)?.name == .year else {
+      return value
+    }
+    return try typing.arithmetic("*", value, .integer(10000))
+  }
+
+  // MARK: Casts
+
+  /// A conversion that the statement has written.
+  func cast(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
+    let result = try typing.converted(value, to: type, analyzer.hasRevisedDates ? rules.union(.cast) : rules)
+    guard value.kind.isTemporal else { return nonzero(result) }
+    // The zero date of a column is also NULL in a comparison.
+    return value.relations.isEmpty || nonzero(result) == result ? result : typing.retyped(nonzero(result), type)
+  }
+
+  /// With NO_ZERO_DATE, the zero date becomes NULL. A strict write keeps it, so that its column rejects it.
+  func nonzero(_ date: TypedExpression) -> TypedExpression {
+    let zero = StoredValue.zero(of: date.type)
+    guard analyzer.mysql?.intersection([.noZeroDate, .strictComparisons]) == .noZeroDate,
+      [.date, .moment].contains(date.kind),
+      date.literal ?? zero == zero
+    else { return date }
+    return typing.call("_nonzero", [date, .constant(zero, date.type)], date.type, .inline("nullif($1, $2)"))
+  }
+
+  // MARK: Comparisons
+
+  /// A comparison sees the zero or invalid date that a cast shows as NULL. An expression that may be a group's key stays as it is.
+  func comparand(_ value: TypedExpression, _ missing: MissingDay) throws(SQLError) -> TypedExpression {
+    guard value.relations.isEmpty || isInCondition else { return value }
+    let date = value.marked(as: "_nonzero") ?? value.marked(as: "_date_text") ?? value
+    guard case .call(let call) = date, call.signature.name == Self.conversion,
+      let rules = call.arguments.last?.literal?.integerValue.map({ DateRules(rawValue: Int($0)) }),
+      rules.intersection([.cast, .strict]) == .cast
+    else { return date }
+    return try standIn(call.arguments[1], as: date.type, missing, rules)
+  }
+
+  /// The values in the temporal type in which they are compared.
+  func comparable(_ values: [TypedExpression], as type: SQLType, by symbol: String) throws(SQLError)
+    -> [TypedExpression]
+  {
+    let rules = implicitRules.subtracting(values.contains(where: storesLastInstants) ? .firstInstant : [])
+    return try values.enumerated().map { place, value throws(SQLError) in
+      let missing = MissingDay(symbol, isLeft: place == 0)
+      return try compared(comparand(value, missing), as: type, missing, rules)
+    }
+  }
+
+  /// Whether this is a `timestamp` column from before feature level 25, or one of PostgreSQL's dialect.
+  private func storesLastInstants(_ value: TypedExpression) -> Bool {
+    guard value.type.base == .timestamptz, case .column(let relation, _, _) = value else { return false }
+    return typing.declaredType(of: value).map { !$0.isLimited } ?? (analyzer.query(ofRelation: relation) == nil)
+  }
+
+  /// A value as the date or time that it is compared with.
+  func compared(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay, _ given: DateRules? = nil)
+    throws(SQLError) -> TypedExpression
+  {
+    let rules = given ?? implicitRules
+    // The session binds a parameter only if it is a valid date.
+    let isOpen = value.type == .unknown && value.literal == nil
+    let mayBeSkipped = type == .timestamptz && value.type.oid != type.oid && rules.contains(.firstInstant)
+    if isOpen || value.isNullLiteral || value.kind.isTemporal && !mayBeSkipped || type == .date {
+      return try typing.converted(value, to: type, rules)
+    }
+    let literal = value.literal.map { MySQLValue($0, value.type) }
+    if analyzer.mysql?.contains(.strictComparisons) == true, let literal, literal.isTruncated(as: type, .standard) {
+      throw SQLError(
+        .invalidDatetimeFormat, "Truncated incorrect \(type == .time ? "time" : "datetime") value: '\(literal.text())'")
+    }
+    if value.type == .unknown, !mayBeSkipped, literal?.exactly(as: type, .standard) != nil {
+      return try typing.converted(value, to: type, rules)
+    }
+    return try standIn(
+      value.kind == .other ? typing.converted(value, to: .text) : type == .time ? value : withZeroMonth(value),
+      as: type, missing, rules)
+  }
+
+  private func standIn(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay, _ rules: DateRules)
+    throws(SQLError) -> TypedExpression
+  {
+    let arguments = [value] + value.type.literals + type.literals + [.integer(Int(missing.rawValue))]
+    return try typing.apply("_compared", arguments + (rules.isEmpty ? [] : [.integer(rules.rawValue)]), type)
+  }
+}
+
+extension AnalyzerPart {
+  var dateConversions: DateConversions { DateConversions(analyzer: analyzer) }
+}
+
+extension Analyzer {
+  /// False in a stored expression from before that level, whose results must not change.
+  var hasRevisedDates: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlDates }
+}
+
+extension ColumnFit {
+  /// Takes the rules of feature level 25 for dates and times.
+  package mutating func setDateRules(_ mode: MySQLMode) {
+    guard MySQLValue.Kind(type.stored).isTemporal else { return }
+    // A dump sets this mode. It may come from a column without limits, and must lose no value.
+    let isRestoring = mode.intersection([.strict, .noAutoValueOnZero]) == .noAutoValueOnZero
+    dateRules = [
+      .revised, mode.contains(.roundsTimes) ? .rounding : [], type.isLimited ? .firstInstant : [],
+      type.isLimited && !isRestoring ? .limited : [],
+    ]
+  }
+}
