@@ -242,6 +242,26 @@ struct RowLockTests {
     await fixture.finish()
   }
 
+  @Test("A wait that gives way loses a deadlock that another transaction completes")
+  func waitGivesWay() async throws {
+    let fixture = try await engineWithRows()
+    let (search, writer) = (try fixture.begin(), try fixture.begin())
+    try await add(1, to: 1, in: search, fixture)
+    try await add(10, to: 2, in: writer, fixture)
+    fixture.engine.setLockTimeout(0, givesWay: true, of: search)
+    let waiting = Task {
+      let failure = await #expect(throws: EngineFailure.self) { try await add(1, to: 2, in: search, fixture) }
+      await fixture.engine.rollback(search)
+      return failure?.error.sqlState
+    }
+    try await untilWaiting(fixture, search)
+    #expect(try await add(10, to: 1, in: writer, fixture) == 1)
+    #expect(await waiting.value == .deadlockDetected)
+    try await fixture.commit(writer)
+    #expect(try await amounts(fixture) == [10, 10, 0])
+    await fixture.finish()
+  }
+
   @Test("Two that wait for each other's rows: one gets 40P01")
   func deadlock() async throws {
     let fixture = try await engineWithRows()

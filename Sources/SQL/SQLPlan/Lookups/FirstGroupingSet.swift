@@ -3,6 +3,8 @@ import SQLTypes
 /// Unsorted grouping sets begin with their first set. That set can have pages, so it stands in for the whole. A dry run that reads
 /// beyond it has read all matching rows. It fails, and the ordinary plan takes over.
 struct FirstGroupingSet {
+  private static let maximumCopies = 16
+
   let rewriter: Rewriter
   let predicates: [Int: [TypedExpression]]
   /// See `MergeSubqueries`.
@@ -18,6 +20,25 @@ struct FirstGroupingSet {
         rewriter.rangeTable.replace(id, .subquery(source))
       }
       return nil
+    }
+  }
+
+  /// A condition such as `HAVING key IS NULL` may leave few rows of the first set, and many of the next. If the sets group one split
+  /// table, shards compute each one anyway. Each then gets a relation of its own, with its own conditions and pages.
+  static func separatingSets(of query: Query, _ rewriter: Rewriter) {
+    guard query.limit != nil, query.orderBy.isEmpty, case .select(let select) = query.body, select.condition != nil,
+      let id = query.ownRelations.first, rewriter.rangeTable[id].name == GroupingSets.name,
+      case .subquery(let sets) = rewriter.rangeTable[id].source, rewriter.readsPieces(sets),
+      QueryParts(of: sets, rewriter.rangeTable).tables.count == 1, rewriter.rangeTable.canCopy(sets)
+    else { return }
+    var rangeTable = rewriter.rangeTable
+    func separate(_ part: Query) -> Query {
+      if case .select = part.body { rangeTable.copy(part) } else { part.mapParts(separate) }
+    }
+    let union = separate(sets)
+    rangeTable.replace(id, .subquery(union))
+    if rangeTable.entries.count - rewriter.rangeTable.entries.count <= maximumCopies {
+      rewriter.rangeTable = rangeTable
     }
   }
 

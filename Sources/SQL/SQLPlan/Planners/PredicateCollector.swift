@@ -126,7 +126,8 @@ struct PredicateCollector {
       let place = depths[id, default: []].prefix { $0 <= depth }.count
       depths[id, default: []].insert(depth, at: place)
       predicates[id, default: []].insert(conjunct, at: place)
-    case .subquery(let sets) where rangeTable[id].name == GroupingSets.name && !shared.contains(id):
+    case .subquery(let sets)
+    where rangeTable[id].name == GroupingSets.name && !shared.contains(id) && !sets.sharedRelations(rangeTable).isEmpty:
       guard let rest = DropBranches.remaining(sets, as: id, where: conjunct),
         let set = Self.set(of: rest, groupedBy: conjunct, id)
       else { return }

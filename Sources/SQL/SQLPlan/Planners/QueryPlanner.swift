@@ -38,6 +38,14 @@ final class QueryPlanner {
     if written.entries.count > 1, !isMySQL, rules.contains(.splitFullJoins), rules.contains(.lookUpRows) {
       query = LimitFullJoins.apply(to: query, rewriter)
     }
+    if written.entries.count > 1, written.entries.contains(where: { $0.name == GroupingSets.name }),
+      rules.contains(.lookUpRows)
+    {
+      query = rewriter.rewrite(query) { query, _ in
+        FirstGroupingSet.separatingSets(of: query, rewriter)
+        return nil
+      }
+    }
     if written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
       query = JoinBranches.apply(to: query, rewriter, keepsOrder: isMySQL)
     }

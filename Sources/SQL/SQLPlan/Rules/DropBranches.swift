@@ -32,7 +32,15 @@ struct DropBranches {
       return result
     case .select(let select):
       let tests = condition.conjuncts.filter { $0.relations == [id] && $0.isPushable }
-      return tests.contains { fails($0.substituting(id, select.targets)) } ? nil : union
+      // The column's type decides how its constants compare.
+      func filled(_ value: TypedExpression) -> TypedExpression {
+        guard case .column(id, let index, let type) = value else { return value.mapChildren(filled) }
+        return
+          if case .constant(let stored, let own) = select.targets[index].unwrapped,
+          own.sqliteColumnType == type.sqliteColumnType
+        { .constant(stored, type) } else { value }
+      }
+      return tests.map(filled).contains(where: fails) ? nil : union
     default: return union
     }
   }
@@ -62,9 +70,11 @@ struct DropBranches {
   private static func differ(_ left: TypedExpression, _ right: TypedExpression) -> Bool {
     switch (left.unwrapped, right.unwrapped) {
     case (.constant(.null, _), _), (_, .constant(.null, _)): true
-    case (.constant(.integer(let first), _), .constant(.integer(let second), _)): first != second
-    case (.constant(.text(let first), .text), .constant(.text(let second), .text)):
-      first != second && left.type == .text && right.type == .text
+    case (.constant(let first, _), .constant(let second, _))
+    where left.type.comparesLike(right.type) && left.type.isMergedAsStored:
+      [(first, second), (second, first)].contains {
+        [MergeKey(SortKey(ascending: left), column: 0)].isOrderedBefore([$0], [$1])
+      }
     default: false
     }
   }
