@@ -24,6 +24,22 @@ import Testing
     #expect(fixture.image.settings["sql.former_keys"] == (isFormer ? String(index.id.rawValue) : nil))
   }
 
+  @Test(arguments: [
+    ("LOWER(c)", true), ("(c ~ 'a')::text", true), ("regexp_replace(c, 'a', '')", true), ("c || 'a'", false),
+  ])
+  func `The rise to feature level 24 records the databases that store results of text functions`(
+    expression: String, isFormer: Bool
+  ) throws {
+    var fixture = try Fixture.cluster()
+    fixture.image.featureLevel = 23
+    var generated = ColumnDraft(name: "g", type: .text)
+    (generated.defaultExpression, generated.isGenerated) = (expression, true)
+    try fixture.append(.createTable(draft("t", [ColumnDraft(name: "c", type: .text), generated])))
+    try fixture.append(.raiseFeatureLevel(24))
+    let listed = isFormer ? String(WellKnown.firstDatabase.rawValue) : nil
+    #expect(fixture.image.settings["sql.former_text_functions"] == listed)
+  }
+
   @Test func `The rise to feature level 23 records the existing rules, and no later ones`() throws {
     var fixture = try Fixture.cluster()
     fixture.image.featureLevel = 22

@@ -20,7 +20,9 @@ extension ClusterDecider {
       // Their stored lexemes have all letters in lower case: see `LetterRules`.
       let image = decision.image
       list(image.databases.keys.filter { image.properties(of: $0).characterClasses != nil }, in: "sql.former_searches")
-      list(routinesOfStoredValues, in: "sql.former_routines")
+      let former = FormerFunctionUsers(decision.image)
+      list(Array(former.routines), in: "sql.former_routines")
+      list(Array(former.databases), in: "sql.former_text_functions")
     }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
@@ -32,23 +34,6 @@ extension ClusterDecider {
     let keys = image.indexes.values.filter { $0.isUnique && image.keyTypes(of: $0).contains(where: \.hasSpellings) }
     list(keys.map(\.id), in: "sql.former_keys")
     list(image.allAttachments.filter { $0.rule != nil }.map(\.id), in: "sql.former_rules")
-  }
-
-  /// The routines that indexes and generated columns may call, directly or not. They keep the former built-in functions.
-  private var routinesOfStoredValues: [ObjectID] {
-    let image = decision.image
-    let expressions = image.indexes.values.flatMap { $0.parts.map(\.expression) + [$0.options.condition] }
-    var texts = expressions.compactMap { $0?.expression }
-    texts += image.tables.values.flatMap(\.columns).filter(\.isGenerated).compactMap(\.defaultExpression)
-    func words(_ text: String) -> [Substring] { text.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" } }
-    var found: Set<ObjectID> = []
-    while let text = texts.popLast() {
-      let mentioned = Set(words(text))
-      for routine in image.functions.values where routine.isRoutine && mentioned.isSuperset(of: words(routine.name)) {
-        if found.insert(routine.id).inserted { texts.append(routine.body) }
-      }
-    }
-    return Array(found)
   }
 
   private func list(_ ids: [ObjectID], in setting: String) {

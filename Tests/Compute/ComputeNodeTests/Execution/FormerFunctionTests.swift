@@ -29,6 +29,15 @@ import Testing
     #expect(try await cluster.query(search) == [["Äb"]])
   }
 
+  @Test func `A listed database keeps the former functions in queries and generated columns`() async throws {
+    let cluster = try await SQLCluster()
+    let database = String(WellKnown.firstDatabase.rawValue)
+    try await append(.setSetting(name: "sql.former_text_functions", value: database), to: cluster)
+    try await cluster.run(#"create table t (s text collate "C", g text generated always as (lower(s)) stored)"#)
+    try await cluster.run("insert into t values ('ÄB')")
+    #expect(try await cluster.query("select g from t where g = lower(s)") == [["äb"]])
+  }
+
   @Test(arguments: [
     #"sql as 'select lower($1 collate "C")'"#, #"plpgsql as 'begin return lower($1 collate "C"); end'"#,
   ])

@@ -72,7 +72,11 @@ struct LetterRules: AnalyzerPart {
     return sql.map { signature.with(.inline($0)) }
   }
 
-  private var isAvailable: Bool { mysql == nil && typing.functionLevel >= FeatureLevel.exactValues }
+  /// A database that stores former results keeps the former functions everywhere, so that both sides of a comparison agree.
+  private var isAvailable: Bool {
+    mysql == nil && typing.functionLevel >= FeatureLevel.exactValues
+      && databaseID.map { planner.image.isFormer($0, listedIn: "sql.former_text_functions") } != true
+  }
   private var databaseID: ObjectID? { planner.image.database(named: planner.session.database)?.id }
   private var properties: ObjectProperties { planner.image.properties(of: databaseID) }
 
