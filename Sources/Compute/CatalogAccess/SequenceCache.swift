@@ -36,6 +36,8 @@ package final class SequenceCache {
     var count: Int64
     /// Statements that ask from then on, by `Loop.now`, must renew the range first.
     var expiresAt: UInt64
+    /// The value that `giveBack` accepts.
+    var lastTaken: Int64?
   }
 
   private let metadata: any MetadataAccess
@@ -94,6 +96,7 @@ package final class SequenceCache {
     guard let sequence = metadata.image.sequenceOfAnyone(id), sequence.increment == 1, sequence.minimum > 0,
       value <= sequence.maximum
     else { return nil }
+    if value >= ranges[id]?.lastTaken ?? .max { ranges[id]?.lastTaken = nil }
     if let range = ranges[id], value >= range.next {
       let skipped = min(range.remaining, value &- range.next &+ 1)
       ranges[id]?.next &+= skipped
@@ -129,10 +132,19 @@ package final class SequenceCache {
     guard unused(id) > 0, var range = ranges[id] else { return nil }
     let value = range.next
     range.remaining -= 1
+    range.lastTaken = value
     if range.remaining > 0 { range.next += range.increment }
     ranges[id] = range
     givenCount &+= 1
     return value
+  }
+
+  /// Hands out the last value again, if nothing has followed it. No row may have that value.
+  package func giveBack(_ value: Int64, _ id: ObjectID) {
+    guard let range = ranges[id], range.lastTaken == value, waiting[id] == nil else { return }
+    ranges[id]?.next = value
+    ranges[id]?.remaining = range.remaining + 1
+    ranges[id]?.lastTaken = nil
   }
 
   /// Identifies the outage of the log during which values come from expired ranges; nil if there is none.

@@ -46,6 +46,7 @@ extension DefinitionCommands {
     {
       guard
         clause.strategy != .range || type.folding?.isFoldedWithCase == true
+          || type.isFolded && session.image.featureLevel >= FeatureLevel.mysqlTables
           || type.withoutDomain.collation?.isByCodePoint != false
       else {
         throw SQLError(
@@ -86,6 +87,15 @@ extension DefinitionCommands {
     switch (declaration, partitioning.strategy) {
     case (.standard, _): return .standard
     case (.hash(let modulus, let remainder, _), .hash): return .hash(modulus: modulus, remainder: remainder)
+    case (.list(let keys, _), .list) where types.count > 1:
+      var values: [StoredValue] = []
+      for key in keys {
+        guard case .row(let parts, _) = key, parts.count == types.count else {
+          throw SQLError(.invalidTableDefinition, "IN must specify exactly one value per partitioning column")
+        }
+        for (part, type) in zip(parts, types) { values += try await boundValues([part], type, text: text) }
+      }
+      return .list(values)
     case (.list(let expressions, _), .list):
       return .list(
         try await boundValues(expressions, types[0], text: text))

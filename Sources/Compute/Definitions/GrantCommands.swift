@@ -170,7 +170,7 @@ struct GrantCommands {
 
 extension ComputeSession {
   /// Refuses what older nodes, which may still run, would ignore.
-  func requireLevel(_ level: UInt32, for what: String) throws(SQLError) {
+  package func requireLevel(_ level: UInt32, for what: String) throws(SQLError) {
     guard image.featureLevel < level else { return }
     throw SQLError(
       .featureNotSupported, "\(what) needs feature level \(level)",

@@ -4,7 +4,7 @@ import SQLTypes
 
 extension Image {
   /// The image that these commands would lead to. Records nothing; throws what the meta leader would answer.
-  func foreseeing(_ commands: [Command], by principal: String) throws(SQLError) -> Image {
+  package func foreseeing(_ commands: [Command], by principal: String) throws(SQLError) -> Image {
     switch decide(AppendRequest(principal: principal, commands: commands), self) {
     case .success(let events):
       var after = self

@@ -87,7 +87,7 @@ extension Image {
 
 extension ViewDefinition {
   /// The command that gives it another text with the same meaning.
-  func replacement(_ query: String) -> Command {
+  package func replacement(_ query: String) -> Command {
     .createView(
       ViewDraft(
         schemaID: schemaID, name: name, ownerID: ownerID, query: query, columns: columns, dependencies: dependencies),

@@ -314,7 +314,10 @@ extension ForeignKeyDefinition {
         return Int64(text.dropLast(fraction.count)).map(StoredValue.integer) ?? value
       }
     }
-    return BoundKeyStatement(.foreignKey(id, purpose), keys: converted, newKey: newKey)
+    let hasEmoji =
+      own.types.contains { $0.folding == .folded }
+      && keys.joined().contains { $0.textValue?.unicodeScalars.contains { $0.value >= 0xFFFD } == true }
+    return BoundKeyStatement(.foreignKey(id, purpose), keys: converted, newKey: newKey, hasEmoji: hasEmoji)
   }
 }
 

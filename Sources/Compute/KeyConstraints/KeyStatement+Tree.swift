@@ -19,10 +19,11 @@ extension KeyStatement {
         let column = Expression.named(table.columns[number - 1].name)
         return collation.map { Expression.collate(column, [$0.name], location: -1) } ?? column
       }
-      // A revised collation finds all that its former one does, and has the index.
+      // The column's own collation has the index. A revised one finds all that its former one does, and more only for emoji.
       let indexed = key.columns.indices.map { place -> Expression in
         let column = table.columns[key.columns[place] - 1]
-        return column.type.folding?.former == parent.columns[key.referencedColumns[place] - 1].type.folding
+        let (own, referenced) = (column.type.folding, parent.columns[key.referencedColumns[place] - 1].type.folding)
+        return own?.former == referenced || own?.revised == referenced && !hasEmoji
           ? .named(column.name) : operands[place]
       }
       let condition = indexed == operands ? matches(operands) : .all([matches(indexed), matches(operands)])

@@ -41,6 +41,8 @@ package struct KeyStatement: Sendable, Hashable {
   let keyCount: Int
   /// For each part of the keys, whether it is null in all of them. Such parts have no parameters.
   let isNull: [Bool]
+  /// Whether a key has a character that `TextCollation.general` takes for equal to others, unlike its former collation.
+  var hasEmoji = false
 
   /// A measure of the work to plan it.
   package var comparisonCount: Int { keyCount * isNull.count }
@@ -55,8 +57,8 @@ package struct BoundKeyStatement {
   package let values: [StoredValue]
 
   /// - Parameter keys: one key, or one of `batches`.
-  init(_ subject: KeyStatement.Subject, keys: [[StoredValue]], newKey: [StoredValue] = []) {
-    statement = KeyStatement(subject: subject, keyCount: keys.count, isNull: keys[0].map(\.isNull))
+  init(_ subject: KeyStatement.Subject, keys: [[StoredValue]], newKey: [StoredValue] = [], hasEmoji: Bool = false) {
+    statement = KeyStatement(subject: subject, keyCount: keys.count, isNull: keys[0].map(\.isNull), hasEmoji: hasEmoji)
     values = keys.joined().filter { !$0.isNull } + newKey
   }
 

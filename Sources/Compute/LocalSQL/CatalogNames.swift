@@ -22,7 +22,9 @@ package struct CatalogNames: Sendable {
     context.timeZone = context.zone(named: session.timeZone) ?? .utc
     context.setFormats(formats ?? ValueFormats(session.settings))
     context.findObject = { (type, name) throws(SQLError) in try find(type, name) }
-    context.nameObject = { type, oid in name(type, oid) }
+    context.nameObject = { type, oid in
+      type == DumpComment.type ? image.tables[ObjectID(rawValue: oid)]?.commentedType(image) : name(type, oid)
+    }
     if !image.hasOIDsInArrays { context.storesOIDs = false }
     context.findType = { oid in image.describedTypes[ObjectID(rawValue: oid)] }
     return context

@@ -1,3 +1,4 @@
+import Definitions
 import EventLoop
 import Execution
 import Metadata
@@ -45,50 +46,39 @@ extension MySQLDefinitionCommands {
     if written.isTemporary, let database = written.name.schema ?? backend.variables.database {
       statement.options.append(.init(name: MySQLTable.databaseOption, value: .string(database)))
     }
-    var collation = session.image.mysqlCollation(ofSchema: schema.id)
+    let inherited = session.image.mysqlCollation(ofSchema: schema.id)
+    let collation = try table.changes.defaultCollation.resolved(in: inherited) ?? inherited
     var (columns, others) = ([MySQLDefinition.Column](), [MySQLDefinition.Change]())
     var primaryKey: MySQLDefinition.Key?
     for change in table.changes {
       switch change {
       case .addColumn(let column): columns.append(column)
-      case .collation(let given, _): collation = given
+      case .collation: break
       case .option(let option): statement.options.append(option)
       case .addKey(let given) where given.kind == .primary && primaryKey == nil: primaryKey = given
       default: others.append(change)
       }
     }
     let selected =
-      if let query = table.query { try await backend.plan(.select(query)).command.columns ?? [] } else {
-        [ResultColumn]()
-      }
-    if let query = table.query {
-      // The selected columns come last, in the query's order, even if they are declared.
-      var fromQuery: [MySQLDefinition.Column] = []
-      for (result, source) in zip(selected, try session.state.planner().selectedColumns(of: query)) {
-        let declared = columns.firstIndex { $0.name.lowercased() == result.name.lowercased() }
-        fromQuery.append(declared.map { columns.remove(at: $0) } ?? column(result, from: source))
-      }
-      columns += fromQuery
-    }
+      if let query = table.query { try await addColumns(of: query, to: &columns) } else { [ResultColumn]() }
     try check(columns, table.changes)
     for (place, var column) in columns.enumerated() {
-      column.type = completed(column, collation)
+      column.type = try completed(column, collation)
       statement.columns.append(try await declaration(of: column))
       statement.options.append(.init(name: MySQLTable.columnOption(place + 1), value: .string(column.type.encoded)))
     }
     statement.options.append(.init(name: MySQLTable.collationOption, value: .string(collation.name)))
     let key = try Self.spelled(primaryKey?.columns ?? [], as: columns.map(\.name))
+    for column in columns { try checkVisibility(of: column, isInKey: key.contains(column.name)) }
+    if let invisible = MySQLTable.listValue(columns.indices.filter { columns[$0].isInvisible }.map { $0 + 1 }) {
+      statement.options.append(.init(name: MySQLTable.invisibleOption, value: .string(invisible)))
+    }
     if !key.isEmpty { statement.constraints = [ConstraintDeclaration(kind: .primaryKey(key))] }
     if let partitioning = table.partitioning {
       let names = partitioning.columns.isEmpty ? key : try Self.spelled(partitioning.columns, as: columns.map(\.name))
       statement.partitionBy = PartitionClause(strategy: partitioning.strategy, keys: names.map { .column($0) })
-      if let function = partitioning.function {
-        statement.options.append(.init(name: MySQLTable.partitionFunctionOption, value: .string(function)))
-      }
-      if partitioning.strategy == .range, session.image.featureLevel >= FeatureLevel.mysqlOrders {
-        statement.options.append(.init(name: MySQLTable.nullsOption, value: .string("first")))
-      }
-      others.insert(.addPartitions(partitioning.partitions), at: 0)
+      statement.options += options(for: partitioning)
+      others.insert(.addPartitions(partitioning.partitions, partitioning.subpartitioning), at: 0)
     }
     try await run(.createTable(statement))
     let changes = MySQLTableChanges(self, try session.catalog.table(name))
@@ -97,6 +87,40 @@ extension MySQLDefinitionCommands {
     try await changes.apply(others)
     if !written.isTemporary { try await disown(session.catalog.table(name), in: schema) }
     if let query = table.query { try await fill(name, selected, from: query, table) }
+  }
+
+  /// The selected columns come last, in the query's order, even if they are declared.
+  private func addColumns(of query: SelectStatement, to columns: inout [MySQLDefinition.Column]) async throws(SQLError)
+    -> [ResultColumn]
+  {
+    let selected = try await backend.plan(.select(query)).command.columns ?? []
+    var fromQuery: [MySQLDefinition.Column] = []
+    for (result, source) in zip(selected, try session.state.planner().selectedColumns(of: query)) {
+      let declared = columns.firstIndex { $0.name.lowercased() == result.name.lowercased() }
+      fromQuery.append(declared.map { columns.remove(at: $0) } ?? column(result, from: source))
+    }
+    columns += fromQuery
+    return selected
+  }
+
+  /// The options of a table that record how its partitions were declared.
+  private func options(for partitioning: MySQLDefinition.Partitioning) -> [DefinitionOption] {
+    let hasNullsFirst = partitioning.strategy == .range && session.image.featureLevel >= FeatureLevel.mysqlOrders
+    let options = [
+      (MySQLTable.partitionFunctionOption, partitioning.function),
+      (MySQLTable.nullsOption, hasNullsFirst ? "first" : nil),
+      (TableDefinition.partitionColumnsOption, partitioning.hasColumns ? "true" : nil),
+    ]
+    return options.compactMap { name, value in value.map { .init(name: name, value: .string($0)) } }
+  }
+
+  /// INSERT omits an invisible column, so the column needs a value without it.
+  func checkVisibility(of column: MySQLDefinition.Column, isInKey: Bool) throws(SQLError) {
+    guard column.isInvisible else { return }
+    try session.requireLevel(FeatureLevel.mysqlTables, for: "an invisible column")
+    guard column.isNotNull || isInKey, column.defaultValue == nil, column.generation == nil, !column.isAutoIncrement
+    else { return }
+    throw SQLError(mysql: 4108, "Invisible column '\(column.name)' must have a default value")
   }
 
   private func fill(
@@ -116,6 +140,7 @@ extension MySQLDefinitionCommands {
   }
 
   private func check(_ columns: [MySQLDefinition.Column], _ changes: [MySQLDefinition.Change]) throws(SQLError) {
+    guard columns.contains(where: { !$0.isInvisible }) else { throw .noVisibleColumn }
     var seen: Set<ExactText> = []
     if let twice = columns.first(where: { !seen.insert($0.name.lowercased()).inserted }) {
       throw SQLError(mysql: 1060, "Duplicate column name '\(twice.name)'")
@@ -204,8 +229,12 @@ extension MySQLDefinitionCommands {
 
   /// A column's type in a table with this default collation. An older column may hold characters outside of its character set,
   /// so it goes on accepting them while it keeps that set.
-  func completed(_ column: MySQLDefinition.Column, _ standard: MySQLCollation, was old: MySQLType? = nil) -> MySQLType {
-    var type = column.type.completed(standard)
+  func completed(_ column: MySQLDefinition.Column, _ standard: MySQLCollation, was old: MySQLType? = nil)
+    throws(SQLError) -> MySQLType
+  {
+    var type = column.type
+    if type.isText, let collation = try column.collation.resolved(in: standard) { type.collation = collation }
+    type = type.completed(standard)
     let staysOpen = old?.repertoire == .unicode && old?.collation?.characterSet == type.collation?.characterSet
     if session.image.featureLevel >= FeatureLevel.exactColumns, !staysOpen { type.enforceCharacterSet() }
     let keepsByteOrder = column.olderOrder == .bytewise || old?.name == .uuid && old?.hasUUIDOrder == false
@@ -269,6 +298,10 @@ extension MySQLDefinitionCommands {
     let isLarge = column.type.name == .bigint && fitted.integerValue == nil
     return isDuration || isLarge ? written.stored(as: stored(column), level: session.image.featureLevel) : .string(text)
   }
+}
+
+extension SQLError {
+  static let noVisibleColumn = SQLError(mysql: 1113, "A table must have at least 1 visible column")
 }
 
 extension MySQLDefinition.Key {

@@ -1,3 +1,4 @@
+import Definitions
 import Execution
 import LocalSQL
 import Metadata
@@ -43,20 +44,54 @@ extension MySQLDefinitionCommands {
 
   /// ALTER TABLE. The catalog refuses a new type for a column of a view, so MySQL's views are then made anew around the change.
   func alter(_ table: TableDefinition, _ changes: [MySQLDefinition.Change]) async throws(SQLError) {
-    do {
+    guard try retypesView(table, changes) else { return try await MySQLTableChanges(self, table).apply(changes) }
+    try await session.atomically { () throws(SQLError) in
+      try await session.catalogWriter.lockForDefinition([table.id])
+      var saved = views(reading: table.id).map { PostponedView($0, session.state.alterationPlanner(session.image)) }
+      try await record([.dropViews(saved.map(\.definition.id), isCascade: false)])
       try await MySQLTableChanges(self, table).apply(changes)
-    } catch let refusal {
-      guard refusal.sqlState == .featureNotSupported, changes.allSatisfy(\.keepsNames),
-        !views(reading: table.id).isEmpty,
-        session.image.featureLevel >= FeatureLevel.transactionalDefinitions
-      else { throw refusal }
-      try await session.atomically { () throws(SQLError) in
-        try await session.catalogWriter.lockForDefinition([table.id])
-        var saved = views(reading: table.id).map { PostponedView($0, session.state.alterationPlanner(session.image)) }
-        try await record([.dropViews(saved.map(\.definition.id), isCascade: false)])
-        try await MySQLTableChanges(self, table).apply(changes)
-        while let place = saved.firstIndex(where: canRestore) { try await restore(saved.remove(at: place)) }
-        guard saved.isEmpty else { throw refusal }
+      while let place = saved.firstIndex(where: canRestore) { try await restore(saved.remove(at: place)) }
+      if let view = saved.first { throw SQLError(breaking: view.definition) }
+    }
+  }
+
+  /// Whether the changes give other types to the columns of a view that can be made anew.
+  private func retypesView(_ table: TableDefinition, _ changes: [MySQLDefinition.Change]) throws(SQLError) -> Bool {
+    guard changes.allSatisfy(\.keepsNames), session.image.featureLevel >= FeatureLevel.transactionalDefinitions,
+      case let views = views(reading: table.id), !views.isEmpty,
+      case let types = try MySQLTableChanges(self, table).newTypes(after: changes), !types.isEmpty
+    else { return false }
+    let command = Command.alterTable(table.id, types.map { .setType($0, $1, storageExpression: nil) })
+    guard let after = try? session.image.foreseeing([command], by: session.user) else { return true }
+    let (old, new) = (session.state.alterationPlanner(session.image), session.state.alterationPlanner(after))
+    return views.contains { old.columns(ofQuery: $0.query) != new.columns(ofQuery: $0.query) }
+  }
+
+  /// Runs a change of the order or the visibility of a table's columns. In views, `*` goes on meaning the former ones.
+  func keepingViewColumns(of id: ObjectID, _ change: () async throws(SQLError) -> Void) async throws(SQLError) {
+    var readers: [ViewDefinition] {
+      session.image.views.values.filter { MySQLParser.isView($0.query) && $0.dependencies.contains(id) }.sorted {
+        $0.id < $1.id
+      }
+    }
+    guard !readers.isEmpty else { return try await change() }
+    try await session.atomically { () throws(SQLError) in
+      try await session.catalogWriter.lockForDefinition([id])
+      let before = session.image
+      try await change()
+      for view in readers {
+        let planner = session.state.alterationPlanner(session.image)
+        guard let table = before.tables[id],
+          let meaning = session.state.alterationPlanner(before).meaning(ofQuery: view.query),
+          planner.meaning(ofQuery: view.query) != meaning
+        else { continue }
+        let needed = MySQLTable(table, before).order.filter {
+          meaning.needs(table.attributeNumber(ofColumn: $0 + 1), of: id)
+        }
+        let names = needed.map { (table.columns[$0].name, table.columns[$0].name) }
+        let query = try planner.query(of: view, writtenFor: before, columns: [id: names])
+        guard planner.columns(ofQuery: query) == meaning.columns else { throw SQLError(breaking: view) }
+        try await record([view.replacement(query)])
       }
     }
   }
@@ -116,7 +151,7 @@ extension MySQLDefinitionCommands {
       guard case .table(let new)? = image.relation(named: old.name, in: old.schemaID), new.id != old.id else {
         continue
       }
-      columns[new.id] = MySQLTable(old, before).order.map { (old.columns[$0].name, old.columns[$0].name) }
+      columns[new.id] = MySQLTable(old, before).visibleColumns.map { (old.columns[$0].name, old.columns[$0].name) }
     }
     return (try? planner.query(of: view, writtenFor: image, columns: columns)) ?? view.query
   }
@@ -164,6 +199,14 @@ extension MySQLDefinitionCommands {
     }
     if !commands.isEmpty { try await session.append(commands) }
     return true
+  }
+}
+
+extension SQLError {
+  fileprivate init(breaking view: ViewDefinition) {
+    self.init(
+      .featureNotSupported, "this change of a column that view '\(view.name)' reads is not supported",
+      hint: "Drop the view, and create it again afterwards.")
   }
 }
 

@@ -50,21 +50,21 @@ struct MySQLDefinitionCommands {
 
   func define(_ definition: MySQLDefinition) async throws(SQLError) {
     switch definition {
-    case .createDatabase(let name, let ifNotExists, let collation):
+    case .createDatabase(let name, let ifNotExists, let options):
+      let description = try description(ofDatabase: nil, options)
       let isNew = session.image.schema(named: name) == nil
       try await run(.createSchema(CreateSchemaStatement(name: name, ifNotExists: ifNotExists)))
       if isNew {
         try await run(
           .grant(
             GrantStatement(isGrant: false, [], on: .schema, .named([RelationName(name: name)]), grantees: ["public"])))
-        try await define(.alterDatabase(name, collation))
+        if let description { try await run(.comment(CommentStatement(target: .schema(name), text: description))) }
       }
       backend.completion.affectedRows = isNew ? 1 : 0
-    case .alterDatabase(let name, let collation):
+    case .alterDatabase(let name, let options):
       let schema = try session.catalog.creationSchema(RelationName(schema: name, name: ""))
-      guard let collation, collation != session.image.mysqlCollation(ofSchema: schema.id) else { return }
-      try await run(
-        .comment(CommentStatement(target: .schema(schema.name), text: Image.collationComment + collation.name)))
+      guard let description = try description(ofDatabase: schema.id, options) else { return }
+      try await run(.comment(CommentStatement(target: .schema(schema.name), text: description)))
     case .dropDatabase(let name, let ifExists): try await dropDatabase(name, ifExists: ifExists)
     case .createTable(let table):
       if table.isTemporary,
@@ -122,6 +122,21 @@ struct MySQLDefinitionCommands {
     }
   }
 
+  /// The schema's comment that records a database's options; nil if they change nothing.
+  ///
+  /// - Parameter id: nil for a new database.
+  private func description(ofDatabase id: ObjectID?, _ options: MySQLDefinition.DatabaseOptions) throws(SQLError)
+    -> String?
+  {
+    let server = try MySQLCollation.named(backend.variables.text("collation_server"))
+    let (old, oldComment) = (id.map(session.image.mysqlCollation), id.map(session.image.mysqlComment) ?? "")
+    let collation = try options.collation.resolved(in: server, current: old) ?? old ?? server
+    let comment = options.comment ?? oldComment
+    guard collation != old ?? .standard || comment != oldComment else { return nil }
+    if !comment.isEmpty { try session.requireLevel(FeatureLevel.mysqlTables, for: "a database's comment") }
+    return Image.collationComment + collation.name + (comment.isEmpty ? "" : "\n" + comment)
+  }
+
   func run(_ statement: Statement) async throws(SQLError) {
     _ = try await session.execute(
       PreparedCommand(text: text, tree: statement, isInner: true), parameters: [], endsTransaction: true)
@@ -161,7 +176,7 @@ struct MySQLDefinitionCommands {
     let relation = try session.catalog.relation(old)
     let schema =
       session.image.schemas[relation.schemaID]?.session == nil ? try session.catalog.creationSchema(new) : nil
-    let partitions = session.image.partitions(of: relation.id).map {
+    let partitions = namedPartitions(of: relation.id).map {
       (Relation.table($0), MySQLQuoting.table(ofPartition: MySQLTable.name(ofPartition: $0), in: new.name))
     }
     for (part, newName) in [(relation, new.name)] + partitions {
@@ -181,6 +196,13 @@ struct MySQLDefinitionCommands {
     }
   }
 
+  /// The partitions and subpartitions whose names follow that of the table.
+  private func namedPartitions(of id: ObjectID) -> [TableDefinition] {
+    session.image.partitions(of: id).flatMap {
+      [$0] + session.image.partitions(of: $0.id).filter { $0.name.contains("#") }
+    }
+  }
+
   /// The commands that give several tables unused names in their own databases, which takes one step however many they are. nil
   /// if the order matters, or if the statement is going to fail.
   private func independentRenames(_ old: [RelationName], to new: [RelationName]) -> [Command]? {
@@ -193,7 +215,7 @@ struct MySQLDefinitionCommands {
         image.relation(named: new.name, in: table.schemaID) == nil
       else { return nil }
       commands.append(.alterObject(table.id, .name(new.name)))
-      for partition in image.partitions(of: table.id) {
+      for partition in namedPartitions(of: table.id) {
         guard partition.schemaID == table.schemaID, partition.ownerID == table.ownerID else { return nil }
         let name = MySQLQuoting.table(ofPartition: MySQLTable.name(ofPartition: partition), in: new.name)
         if name != partition.name { commands.append(.alterObject(partition.id, .name(name))) }

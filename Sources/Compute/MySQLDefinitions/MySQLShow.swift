@@ -64,9 +64,11 @@ struct MySQLShow {
     case "create table", "create view", "create sequence": try await definition()
     case "create database":
       try backend.checkAccess(toDatabase: show.name)
-      let collation = session.image.mysqlCollation(ofSchema: try session.catalog.schema(show.name).id)
+      let id = try session.catalog.schema(show.name).id
+      let (collation, comment) = (session.image.mysqlCollation(ofSchema: id), session.image.mysqlComment(ofSchema: id))
       let text =
         "CREATE DATABASE \(show.isFull ? "/*!32312 IF NOT EXISTS*/ " : "")\(MySQLQuoting.name(show.name)) /*!40100 DEFAULT CHARACTER SET \(collation.characterSet) COLLATE \(collation.name) */"
+        + (comment.isEmpty ? "" : " COMMENT " + MySQLQuoting.text(comment))
       try await backend.send(["Database", "Create Database"], [[.text(show.name), .text(text)]])
     case "grants" where show.name.lowercased() == "public" && session.image.role(named: show.name) == nil:
       try await backend.send(["Grants for PUBLIC"], session.image.mysqlGrants(of: nil).map { [.text($0)] })

@@ -27,8 +27,9 @@ extension MySQLTableChanges {
 
   func add(_ written: MySQLDefinition.Column) async throws(SQLError) {
     var column = written
-    column.type = definitions.completed(column, seen.collation)
+    column.type = try definitions.completed(column, seen.collation)
     try checkIsFree(column: column.name)
+    try definitions.checkVisibility(of: column, isInKey: false)
     if case .after(let other)? = column.position { _ = try self.column(other) }
     var declaration = try await definitions.declaration(of: column)
     var actions: [AlterTableAction] = []
@@ -41,11 +42,13 @@ extension MySQLTableChanges {
       actions = [.setDefault(column.name, nil)]
     }
     try await keepCheck(named: column.name)
-    // Generated values for existing rows must fit the declared type, so that is recorded first.
-    let option = MySQLTable.columnOption(table.attributeCount + 1)
-    if column.generation != nil { try await setOptions([option: column.type.encoded]) }
+    // These are recorded first: generated values for existing rows must fit the declared type, and `*` must never show an invisible column.
+    var early = [MySQLTable.invisibleOption: invisibleList(with: column, as: table.attributeCount + 1)]
+    if column.generation != nil { early[MySQLTable.columnOption(table.attributeCount + 1)] = column.type.encoded }
+    let former = Dictionary(uniqueKeysWithValues: early.keys.map { ($0, table.options[$0]) })
+    try await setOptions(early)
     do { try await alter([.addColumn(declaration, ifNotExists: false)] + actions) } catch {
-      if column.generation != nil { try? await setOptions([option: nil]) }
+      try? await setOptions(former)
       throw error
     }
     try await note(column)
@@ -53,7 +56,7 @@ extension MySQLTableChanges {
 
   func change(_ index: Int, to written: MySQLDefinition.Column) async throws(SQLError) {
     var column = written
-    column.type = definitions.completed(column, seen.collation, was: seen.type(index))
+    column.type = try definitions.completed(column, seen.collation, was: seen.type(index))
     let old = table.columns[index]
     guard old.name == column.name else {
       return try await session.atomically { () throws(SQLError) in
@@ -68,6 +71,8 @@ extension MySQLTableChanges {
     if case .after(let other)? = column.position, try self.column(other) == index {
       throw SQLError(mysql: 1054, "Unknown column '\(other)' in '\(table.name)'")
     }
+    try definitions.checkVisibility(of: column, isInKey: seen.keyKind(index) == "PRI")
+    if column.isInvisible, seen.visibleColumns == [index] { throw .noVisibleColumn }
     let keys = keysLosingPrefix(of: index, as: column.type)
     guard keys.isEmpty else {
       return try await apply([.changeColumn(old.name, column)] + keys.flatMap { [.dropKey($0.name!), .addKey($0)] })
@@ -248,19 +253,30 @@ extension MySQLTableChanges {
   /// Records what PostgreSQL's dialect has no words for.
   private func note(_ column: MySQLDefinition.Column) async throws(SQLError) {
     let index = try self.column(column.name)
-    var options: [String: String?] = [
-      MySQLTable.columnOption(table.attributeNumber(ofColumn: index + 1)): column.type.encoded
+    let attribute = table.attributeNumber(ofColumn: index + 1)
+    var options = [
+      MySQLTable.columnOption(attribute): column.type.encoded,
+      MySQLTable.invisibleOption: invisibleList(with: column, as: attribute),
     ]
     if let position = column.position {
       var order = seen.order.filter { $0 != index }
       let previous =
         if case .after(let other) = position { order.firstIndex(of: try self.column(other)) ?? -1 } else { -1 }
       order.insert(index, at: previous + 1)
-      options[MySQLTable.orderOption] = order.map { String(table.attributeNumber(ofColumn: $0 + 1)) }.joined(
-        separator: ",")
+      options[MySQLTable.orderOption] = MySQLTable.listValue(order.map { table.attributeNumber(ofColumn: $0 + 1) })
     }
-    try await setOptions(options)
+    if column.position != nil || column.isInvisible != seen.invisibleColumns.contains(index) {
+      try await definitions.keepingViewColumns(of: table.id) { () throws(SQLError) in try await setOptions(options) }
+    } else {
+      try await setOptions(options)
+    }
     try await setComment(of: column)
+  }
+
+  /// The value of `MySQLTable.invisibleOption` once the column has this attribute number.
+  private func invisibleList(with column: MySQLDefinition.Column, as attribute: Int) -> String? {
+    let others = seen.invisibleColumns.map { table.attributeNumber(ofColumn: $0 + 1) }.filter { $0 != attribute }
+    return MySQLTable.listValue((others + (column.isInvisible ? [attribute] : [])).sorted())
   }
 
   func setComment(of column: MySQLDefinition.Column) async throws(SQLError) {
@@ -289,6 +305,7 @@ extension MySQLTableChanges {
     guard let index = seen.column(named: name) else {
       throw SQLError(mysql: 1091, "Can't DROP COLUMN `\(name)`; check that it exists")
     }
+    if seen.visibleColumns == [index], table.columns.count > 1 { throw .noVisibleColumn }
     let postponed = postponedKeys.first { $0.columns(in: table).contains(index + 1) }
     if let key = table.foreignKeys.first(where: { $0.columns.contains(index + 1) })?.name ?? postponed?.name {
       throw SQLError(
@@ -297,7 +314,7 @@ extension MySQLTableChanges {
     for check in table.checks where !seen.isColumnCheck(check.name) {
       let expression = StoredExpression(check.expression)
       let named = table.columns.map(\.name).filter { expression.reads($0) }
-      guard named.count > 1, named.contains(table.columns[index].name) else { continue }
+      guard named.contains(table.columns[index].name), named.count > 1, !named.allSatisfy(isDropped) else { continue }
       throw SQLError(mysql: 1054, "Cannot drop column '\(name)': the check '\(check.name)' needs it; drop that first")
     }
     let (before, indexes) = (table, seen.indexes.filter { $0.definition.parts.contains { $0.column == index + 1 } })
@@ -318,11 +335,18 @@ extension MySQLTableChanges {
     }
   }
 
+  func textColumns(convertedTo collation: MySQLCollation) throws(SQLError) -> [MySQLDefinition.Column] {
+    try definitions.copy(of: name).changes.compactMap {
+      guard case .addColumn(var column) = $0, column.type.isText else { return nil }
+      (column.type.collation, column.collation, column.olderOrder) = (collation, CollationClause(), nil)
+      return column
+    }
+  }
+
   func convert(to collation: MySQLCollation) async throws(SQLError) {
     var changes: [MySQLDefinition.Change] = []
     let all = try definitions.copy(of: name).changes
-    for case .addColumn(var column) in all where column.type.isText {
-      (column.type.collation, column.olderOrder) = (collation, nil)
+    for column in try textColumns(convertedTo: collation) {
       changes.append(.changeColumn(column.name, column))
       for case .addColumnCheck(column.name, let check) in all { changes.append(.addColumnCheck(column.name, check)) }
     }

@@ -1,3 +1,4 @@
+import Definitions
 import EventLoop
 import Execution
 import Metadata
@@ -15,16 +16,24 @@ extension MySQLTableChanges {
     return key
   }
 
-  func add(_ partitions: [MySQLDefinition.Partition]) async throws(SQLError) {
+  private var subpartitioning: MySQLDefinition.Subpartitioning? {
+    seen.subpartitioning.map { .init(columns: $0, count: $1) }
+  }
+
+  func add(_ partitions: [MySQLDefinition.Partition], _ given: MySQLDefinition.Subpartitioning?) async throws(SQLError)
+  {
     let known = seen.orderedPartitions
     guard try key().strategy != .hash || known.isEmpty else {
       return try await addHashPartitions(partitions.count, named: partitions)
     }
-    try await create(partitions, above: known.last)
+    try await create(partitions, given ?? subpartitioning, above: known.last)
   }
 
   /// - Parameter previous: the partition at whose end the first range begins.
-  private func create(_ partitions: [MySQLDefinition.Partition], above previous: TableDefinition?)
+  private func create(
+    _ partitions: [MySQLDefinition.Partition], _ subpartitioning: MySQLDefinition.Subpartitioning?,
+    above previous: TableDefinition?
+  )
     async throws(SQLError)
   {
     let (key, types) = (try key(), table.partitionKey.map(\.type))
@@ -38,27 +47,68 @@ extension MySQLTableChanges {
         }
       }
     }
+    guard partitions.count * (subpartitioning?.count ?? 1) <= 8192 else {
+      throw SQLError(mysql: 1499, "A table has 1 to 8192 partitions")
+    }
     for (place, partition) in partitions.enumerated() {
       var statement = CreateTableStatement(name: self.partition(partition.name))
       (statement.partitionOf, statement.options) = (name, partition.options)
       switch key.strategy {
       case .hash: statement.bound = .hash(modulus: partitions.count, remainder: place, location: -1)
       case .list:
-        statement.bound =
-          partition.values.isEmpty
-          ? .standard(location: -1) : .list(partition.values.map { bound($0 ?? .null, types[0]) }, location: -1)
+        let keys = partition.values.map { key -> Expression in
+          guard case .row(let parts, _)? = key, parts.count == types.count else { return bound(key ?? .null, types[0]) }
+          return .row(zip(parts, types).map(bound), location: -1)
+        }
+        statement.bound = keys.isEmpty ? .standard(location: -1) : .list(keys, location: -1)
       case .range:
-        let upper = zip(partition.values, types).map { value, type in
-          value.map { PartitionBoundDeclaration.RangeDatum.value(bound($0, type)) } ?? .maximum
+        guard partition.values.count == types.count else {
+          throw SQLError(mysql: 1653, "VALUES LESS THAN needs one value for each partitioning column")
+        }
+        // The values after MAXVALUE never decide.
+        let values = zip(partition.values.prefix { $0 != nil }.compactMap(\.self), types).map(bound)
+        let upper: [PartitionBoundDeclaration.RangeDatum] = types.indices.map {
+          $0 < values.count ? .value(values[$0]) : .maximum
         }
         statement.bound = .range(from: exchange(&lower, with: upper), to: upper, location: -1)
       }
-      try await definitions.run(.createTable(statement))
-      // This dialect cannot set it, and a published partition without a key would refuse updates.
-      guard session.image.properties(of: table.id).replicaIdentity == .full else { continue }
-      let properties = session.image.properties(of: try session.catalog.table(statement.name).id)
-      try await session.append(properties.setting(.replicaIdentity(.full), true))
+      guard [0, subpartitioning?.count].contains(partition.subpartitions.count) else {
+        throw SQLError(mysql: 1485, "Partition '\(partition.name)' has the wrong number of subpartitions")
+      }
+      if let subpartitioning {
+        try await create(statement, for: partition, subpartitioning)
+      } else {
+        try await create(statement)
+      }
     }
+  }
+
+  /// Creates a partition and its subpartitions, which take over its options.
+  private func create(
+    _ head: CreateTableStatement, for partition: MySQLDefinition.Partition, _ key: MySQLDefinition.Subpartitioning
+  ) async throws(SQLError) {
+    try session.requireLevel(FeatureLevel.mysqlTables, for: "SUBPARTITION")
+    var parent = head
+    let columns = try MySQLDefinitionCommands.spelled(key.columns, as: table.columns.map(\.name))
+    (parent.partitionBy, parent.options) = (PartitionClause(strategy: .hash, keys: columns.map { .column($0) }), [])
+    try await create(parent)
+    for place in 0..<key.count {
+      let part = partition.subpartitions.dropFirst(place).first ?? .init(name: "\(partition.name)sp\(place)")
+      var statement = CreateTableStatement(name: self.partition(part.name))
+      (statement.partitionOf, statement.options) = (
+        parent.name, part.options.isEmpty ? partition.options : part.options
+      )
+      statement.bound = .hash(modulus: key.count, remainder: place, location: -1)
+      try await create(statement)
+    }
+  }
+
+  private func create(_ partition: CreateTableStatement) async throws(SQLError) {
+    try await definitions.run(.createTable(partition))
+    // This dialect cannot set it, and a published partition without a key would refuse updates.
+    guard session.image.properties(of: table.id).replicaIdentity == .full else { return }
+    let properties = session.image.properties(of: try session.catalog.table(partition.name).id)
+    try await session.append(properties.setting(.replicaIdentity(.full), true))
   }
 
   /// A bound of `YEAR(column)` and the like becomes one of the column.
@@ -85,6 +135,9 @@ extension MySQLTableChanges {
     }
     try await session.atomically { () throws(SQLError) in
       try await session.catalogWriter.lockForDefinition([table.id])
+      for name in names where try session.catalog.table(partition(name)).partition?.parentID != table.id {
+        throw SQLError(mysql: 1507, "Unknown partition '\(name)'")
+      }
       let former = seen.orderedPartitions
       try await definitions.run(
         .drop(
@@ -131,7 +184,7 @@ extension MySQLTableChanges {
 
   /// REORGANIZE PARTITION. Only the rows of the named partitions move.
   func replacePartitions(_ names: [String], by partitions: [MySQLDefinition.Partition]) async throws(SQLError) {
-    let (key, all) = (try key(), seen.orderedPartitions)
+    let (key, all, subpartitioning) = (try key(), seen.orderedPartitions, subpartitioning)
     let places = try names.map { (name) throws(SQLError) in
       guard let place = all.firstIndex(where: { MySQLTable.name(ofPartition: $0).lowercased() == name.lowercased() })
       else {
@@ -154,7 +207,7 @@ extension MySQLTableChanges {
       try await alter(.detachPartition(definitions.name(of: .table(partition))))
       try await definitions.rename(definitions.name(of: .table(partition)), to: formerName(of: partition))
     }
-    try await create(partitions, above: all[..<places[0]].last)
+    try await create(partitions, subpartitioning, above: all[..<places[0]].last)
     if key.strategy == .range, places[places.count - 1] < all.count - 1,
       seen.orderedPartitions[places[0] + partitions.count - 1].upperBound != old[old.count - 1].upperBound
     {

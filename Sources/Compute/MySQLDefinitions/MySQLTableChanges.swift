@@ -15,6 +15,8 @@ struct MySQLTableChanges {
   let definitions: MySQLDefinitionCommands
   private let first: TableDefinition
   private(set) var isInPlace = false
+  /// All changes of the statement.
+  private var all: [MySQLDefinition.Change] = []
 
   init(_ definitions: MySQLDefinitionCommands, _ table: TableDefinition) {
     (self.definitions, first) = (definitions, table)
@@ -28,7 +30,7 @@ struct MySQLTableChanges {
 
   func apply(_ changes: [MySQLDefinition.Change]) async throws(SQLError) {
     var statement = self
-    statement.isInPlace = areInPlace(changes)
+    (statement.isInPlace, statement.all) = (areInPlace(changes), changes)
     let changes = changes.filter { $0 != .copyAlgorithm }
     guard changes.count > 1 else {
       for change in changes { try await statement.apply(change) }
@@ -62,7 +64,8 @@ struct MySQLTableChanges {
     case .dropKey(let name): try await drop(index(name))
     case .addForeignKey(let name, let key): try await add(key, named: name)
     case .addCheck(let name, let check):
-      let name = name ?? Self.numbered("CONSTRAINT_", besides: table.checks.map(\.name))
+      let named = all.compactMap { if case .addCheck(let name, _) = $0 { name } else { nil } }
+      let name = name ?? Self.numbered("CONSTRAINT_", besides: table.checks.map(\.name) + named)
       try await add(check, named: CharacterLength.name(name), isOfColumn: false)
       try await keepWholeName(name)
     case .addColumnCheck(let name, let check): try await add(check, named: name, isOfColumn: true)
@@ -78,7 +81,8 @@ struct MySQLTableChanges {
       do { try await apply(inner) } catch {
         try definitions.refuse(error, onlyWarns: [1054, 1060, 1061, 1068, 1091, 1826].contains(error.mysqlNumber))
       }
-    case .collation(let collation, let converts):
+    case .collation(let clause, let converts):
+      let collation = try resolved(converts || all.defaultCollation.isEmpty ? clause : all.defaultCollation)
       if converts { try await convert(to: collation) }
       try await setOptions([MySQLTable.collationOption: collation.name])
     case .autoIncrement(let next): try await restartCounter(at: next)
@@ -88,8 +92,8 @@ struct MySQLTableChanges {
     case .option(let option): try await setOptions([option.name: option.value.text])
     case .rename(let new):
       try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }
-    case .addPartitions(let partitions):
-      try await session.atomically { () throws(SQLError) in try await add(partitions) }
+    case .addPartitions(let partitions, let subpartitioning):
+      try await session.atomically { () throws(SQLError) in try await add(partitions, subpartitioning) }
     case .replacePartitions(let names, let partitions):
       try await session.atomically { () throws(SQLError) in try await replacePartitions(names, by: partitions) }
     case .addHashPartitions(let count):
@@ -99,6 +103,35 @@ struct MySQLTableChanges {
       try await session.atomically { () throws(SQLError) in try await repartition(partitioning) }
     case .dropPartitions(let names, let onlyRows): try await dropPartitions(names, onlyRows: onlyRows)
     }
+  }
+
+  func isDropped(column: String) -> Bool {
+    all.contains { if case .dropColumn(let name) = $0 { name.lowercased() == column.lowercased() } else { false } }
+  }
+
+  private func resolved(_ clause: CollationClause) throws(SQLError) -> MySQLCollation {
+    try clause.resolved(in: session.image.mysqlCollation(ofSchema: table.schemaID), current: seen.collation)
+      ?? seen.collation
+  }
+
+  /// The names of the columns whose values would get another type, with those types.
+  func newTypes(after changes: [MySQLDefinition.Change]) throws(SQLError) -> [(name: String, type: SQLType)] {
+    var columns: [MySQLDefinition.Column] = []
+    for change in changes {
+      switch change {
+      case .changeColumn(_, let column), .ifPossible(.changeColumn(_, let column)): columns.append(column)
+      case .collation(let clause, converts: true): columns += try textColumns(convertedTo: resolved(clause))
+      default: break
+      }
+    }
+    var found: [(name: String, type: SQLType)] = []
+    for var column in columns {
+      guard let index = seen.column(named: column.name), case let old = table.columns[index] else { continue }
+      column.type = try definitions.completed(column, resolved(changes.defaultCollation), was: seen.type(index))
+      let type = definitions.stored(column, was: (seen.type(index), old.type))
+      if type != old.type || type.collation != old.type.collation { found.append((old.name, type)) }
+    }
+    return found
   }
 
   func alter(_ actions: AlterTableAction...) async throws(SQLError) { try await alter(actions) }

@@ -20,7 +20,7 @@ extension MySQLBackend {
     kind = .copy
     var load = statement
     let seen = MySQLTable(try session.catalog.table(catalogName(load.table)), session.image)
-    if load.fields.isEmpty { load.fields = seen.order.map { seen.table.columns[$0].name } }
+    if load.fields.isEmpty { load.fields = seen.visibleColumns.map { seen.table.columns[$0].name } }
     _ = try await plan(insertion(load, [load.fields.map { _ in .null }]))
     let encoding = ClientEncoding(try .of(characterSet: load.characterSet ?? variables.text("character_set_database")))
     client.stream.sendFileRequest(load.file, variables.clientEncoding)

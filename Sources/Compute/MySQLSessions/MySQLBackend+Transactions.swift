@@ -85,11 +85,22 @@ extension MySQLBackend {
           // The statement is undone. Its next values come from a new range above all rows.
           session.services.sequences.discard(sequence)
         } else {
+          giveBackGeneratedValue(of: bound.command, after: error)
           throw error
         }
         try await endTransactionUnless(start.restore)
       }
     }
+  }
+
+  /// InnoDB generates no value for a single row that violates NOT NULL or a check.
+  private func giveBackGeneratedValue(of command: PreparedCommand, after error: SQLError) {
+    guard command.kind == .insert, [.checkViolation, .notNullViolation].contains(error.sqlState),
+      case .insert(let insert)? = command.tree, insert.onConflict == nil,
+      command.analyzed?.dependencies.runsRoutines == false,
+      let value = session.state.sequences.firstOfStatement, let id = session.state.sequences.last
+    else { return }
+    session.services.sequences.giveBack(value, id)
   }
 
   /// After an UPDATE of an AUTO_INCREMENT column, the next generated value is above those that it has set.

@@ -165,6 +165,11 @@ package struct MySQLVariables: Sendable {
       guard let collation else { break }
       values["@@collation_connection"] = .text(collation.name)
       values["@@character_set_connection"] = .text(collation.characterSet)
+    case "collation_server", "character_set_server":
+      let collation: MySQLCollation = try name == "collation_server" ? .named(text) : .of(characterSet: text)
+      values["@@collation_server"] = .text(collation.name)
+      values["@@character_set_server"] = .text(collation.characterSet)
+      return
     case "character_set_results":
       resultCollation = value.value.isNull || text == "binary" ? .standard : try .of(characterSet: text)
       resultEncoding = ClientEncoding(resultCollation)
@@ -189,7 +194,7 @@ package struct MySQLVariables: Sendable {
     "NO_ZERO_IN_DATE": [], "NO_ZERO_DATE": .noZeroDate, "ALLOW_INVALID_DATES": .allowInvalidDates,
     "ERROR_FOR_DIVISION_BY_ZERO": .errorForDivisionByZero,
     "TRADITIONAL": [], "NO_AUTO_CREATE_USER": [], "NO_ENGINE_SUBSTITUTION": [],
-    "TIME_ROUND_FRACTIONAL": .roundsTimes,
+    "SIMULTANEOUS_ASSIGNMENT": .simultaneousAssignment, "TIME_ROUND_FRACTIONAL": .roundsTimes,
   ]
   private static let combinedModes = [
     "ANSI": ["REAL_AS_FLOAT", "PIPES_AS_CONCAT", "ANSI_QUOTES", "IGNORE_SPACE"],
@@ -202,8 +207,8 @@ package struct MySQLVariables: Sendable {
   /// The fixed variables that MySQL's sessions can set. Here they accept only the value that they have.
   private static let restatable = table(
     """
-    auto_increment_increment=1 auto_increment_offset=1 character_set_filesystem=binary character_set_server=utf8mb4
-    check_constraint_checks=ON collation_server=utf8mb4_general_ci completion_type=NO_CHAIN default_regex_flags=
+    auto_increment_increment=1 auto_increment_offset=1 character_set_filesystem=binary
+    check_constraint_checks=ON completion_type=NO_CHAIN default_regex_flags=
     explicit_defaults_for_timestamp=ON idle_readonly_transaction_timeout=0
     idle_transaction_timeout=0 idle_write_transaction_timeout=0 innodb_snapshot_isolation=OFF lc_time_names=en_US
     log_queries_not_using_indexes=OFF old=OFF old_passwords=OFF profiling=OFF slow_query_log=OFF sql_if_exists=OFF
@@ -271,7 +276,7 @@ package struct MySQLVariables: Sendable {
     sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
     tx_isolation=REPEATABLE-READ tx_read_only=OFF timestamp=0 unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
-    default_week_format=0 div_precision_increment=4 \(tuning)
+    character_set_server=utf8mb4 collation_server=utf8mb4_general_ci default_week_format=0 div_precision_increment=4 \(tuning)
     """
   ).merging(fixed) { first, _ in first }
 

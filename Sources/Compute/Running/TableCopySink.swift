@@ -129,7 +129,7 @@ final class TableCopySink: CopySink {
     try await reporting {
       // Routing needs no answer, so it goes on while the shards write the last batch. That one's error comes first.
       var routed: [WriteFragment]?
-      if case .insert(let plan) = plan, isComplete, condition == nil, plan.isPlain, plan.autoIncrement == nil {
+      if case .insert(let plan) = plan, isComplete, condition == nil, plan.isPlain {
         routed = try? await runner.writes.routed(plan, batch, [])
       }
       try await awaitSending()
@@ -143,6 +143,7 @@ final class TableCopySink: CopySink {
       }
       try await begunRowwise()?.insert(rows)
       guard case .insert(let plan) = plan else { return }
+      if let automatic = plan.autoIncrement { try await runner.writes.number(&rows, automatic) }
       try await runner.writes.lockMirror(plan, scope)
       let fragments = if let routed { routed } else { try await runner.writes.routed(plan, rows, []) }
       count += rows.count

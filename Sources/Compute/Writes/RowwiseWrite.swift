@@ -84,6 +84,7 @@ package final class RowwiseWrite {
   var rules: WriteRules?
   /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
   private var roomBytes: Int
+  private var bulk: BulkValues?
   lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
     !session.image.triggers(of: $0.id).isEmpty
   }
@@ -133,6 +134,8 @@ package final class RowwiseWrite {
       try await reinsert()
       try await checkSkippedRows(of: search)
     case .rows(_, let automatic):
+      bulk = BulkValues(automatic)
+      defer { writes.skipUnused(bulk, automatic) }
       try await forEachProposal { given in
         let rows = if let rules { try await rules.unreplaced(given, of: self) } else { given }
         try await insert(writes.completed(rows))
@@ -230,7 +233,7 @@ package final class RowwiseWrite {
     let width = plan.table.columns.count
     var rows = plan.conflict == nil ? given : given.map { Array($0.prefix(width)) }
     if case .rows(_, let automatic?) = plan.source {
-      if !hasMySQLTriggers { try await writes.number(&rows, automatic) }
+      if !hasMySQLTriggers { try await writes.number(&rows, automatic, bulk: bulk) }
       for place in rows.indices where automatic.replacesZero && rows[place][automatic.column].isNull {
         rows[place][automatic.column] = .integer(0)
       }
@@ -362,7 +365,7 @@ package final class RowwiseWrite {
     var admitted = try await passTriggers(changes)
     if hasMySQLTriggers, changes.first?.event == .insert {
       var rows = admitted.compactMap(\.new)
-      if case .rows(_, let automatic?) = plan.source { try await writes.number(&rows, automatic) }
+      if case .rows(_, let automatic?) = plan.source { try await writes.number(&rows, automatic, bulk: bulk) }
       for (place, row) in rows.enumerated() {
         (admitted[place].new, admitted[place].leaf) = (row, try proposedLeaf(for: row))
       }

@@ -9,7 +9,9 @@ import WriteRequests
 
 extension WriteExecution {
   /// Gives the rows their values of AUTO_INCREMENT. Neighbours get consecutive ones, on which drivers rely.
-  package func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
+  package func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement, bulk: BulkValues? = nil)
+    async throws(SQLError)
+  {
     let (sequences, user) = (session.services.sequences, session.principal)
     let (id, column) = (automatic.sequence, automatic.column)
     var start = 0
@@ -22,7 +24,8 @@ extension WriteExecution {
         if let check = automatic.check { session.dialect.generatedKeys?.acrossPieces[check.tableID] = nil }
         let values = run.compactMap { rows[$0][column].integerValue }
         try await advance(id, past: values.max() ?? 0)
-        if automatic.check?.announcesExplicitValues == true { try await announce(values, of: id) }
+        bulk?.skip(to: values.max() ?? 0)
+        if automatic.announcesExplicitValues { try await announce(values, of: id) }
         session.sequences.givenInStatement = rows[start - 1][column].integerValue
         continue
       }
@@ -33,15 +36,18 @@ extension WriteExecution {
         sequences.caughtUp.insert(id)
       }
       let askedAt = Loop.now
-      while sequences.available(id, at: askedAt) < run.count {
+      let demand = Int64(run.count) + (bulk?.spare(after: run.count, of: session.image.sequences[id]) ?? 0)
+      var needed = demand
+      while sequences.available(id, at: askedAt) < exchange(&needed, with: Int64(run.count)) {
         try await session.waiting { () throws(SQLError) in
-          try await sequences.extend(id, principal: user, demand: Int64(run.count))
+          try await sequences.extend(id, principal: user, demand: demand)
         }
       }
       for place in run {
         guard let value = sequences.take(id) else { break }
         rows[place][column] = .integer(value)
         session.took(value, ofSequence: id)
+        bulk?.take(value)
         if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }
         if automatic.check != nil { session.dialect.generatedKeys?.unsent.insert(value) }
       }
@@ -49,6 +55,13 @@ extension WriteExecution {
         try await refuseTaken(run.map { rows[$0][column] }, automatic)
       }
     }
+  }
+
+  /// Ends an INSERT … SELECT: see `BulkValues`.
+  func skipUnused(_ bulk: BulkValues?, _ automatic: InsertPlan.AutoIncrement?) {
+    guard let end = bulk?.end, let id = automatic?.sequence else { return }
+    _ = session.services.sequences.pass(end, id)
+    session.sequences.used(end, id)
   }
 
   /// Does for all pieces what a tablet does for its own rows: see `InsertPlan.AutoIncrement.check`.
@@ -75,7 +88,7 @@ extension WriteExecution {
     } else {
       let value = row[automatic.column].integerValue ?? 0
       guard sequences.pass(value, id) == nil,
-        automatic.check?.announcesExplicitValues != true || !sequences.needsAnnouncement(value, id)
+        !automatic.announcesExplicitValues || !sequences.needsAnnouncement(value, id)
       else { return nil }
       session.sequences.used(value, id)
     }
@@ -190,7 +203,9 @@ extension WriteExecution {
 }
 
 extension InsertPlan.AutoIncrement {
-  func needsValue(_ row: [StoredValue]) -> Bool { row[column].isNull || replacesZero && row[column] == .integer(0) }
+  func needsValue(_ row: [StoredValue]) -> Bool {
+    row[column].isNull ? replacesNull : replacesZero && row[column] == .integer(0)
+  }
 }
 
 extension RowwiseWrite {

@@ -87,12 +87,14 @@ extension WriteExecution {
     let slices = RowSlices(source, scope.cancellation, size: sliceRows)
     var arbiter = InsertArbiter(plan)
     var isFirst = true
+    let bulk = BulkValues(plan.autoIncrement)
+    defer { skipUnused(bulk, plan.autoIncrement) }
     var present = try await failingAsync { () throws(SQLError) in try await slices.next() }
     while let batch = present {
       present = try await failingAsync { () throws(SQLError) in try await slices.next() }
       let slice = try await failingAsync { () throws(SQLError) in
         var values = try await self.completed(batch.map { row in slots.map { $0.parameter(row, parameters) } })
-        if let automatic = plan.autoIncrement { try await number(&values, automatic) }
+        if let automatic = plan.autoIncrement { try await number(&values, automatic, bulk: bulk) }
         return try await self.slice(plan, values, parameters, &arbiter, scope)
       }
       try await send(

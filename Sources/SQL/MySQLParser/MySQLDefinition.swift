@@ -4,8 +4,8 @@ import SQLTypes
 
 /// A statement that defines objects. It commits the transaction before it.
 package indirect enum MySQLDefinition: Sendable, Hashable {
-  case createDatabase(String, ifNotExists: Bool, MySQLCollation?)
-  case alterDatabase(String?, MySQLCollation?)
+  case createDatabase(String, ifNotExists: Bool, DatabaseOptions)
+  case alterDatabase(String?, DatabaseOptions)
   case dropDatabase(String, ifExists: Bool)
   case createTable(Table)
   case alterTable(RelationName, ifExists: Bool, [Change])
@@ -25,6 +25,11 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
   case grant(GrantStatement, passwords: [ExactText: String])
   /// What means the same in both dialects.
   case common(Statement)
+
+  package struct DatabaseOptions: Sendable, Hashable {
+    package var collation = CollationClause()
+    package var comment: String?
+  }
 
   package struct Table: Sendable, Hashable {
     package var name: RelationName
@@ -67,6 +72,9 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     package var defaultValue: Written?
     package var generation: Written?
     package var isAutoIncrement = false
+    package var isInvisible = false
+    /// It overrides the collation of `type`.
+    package var collation = CollationClause()
     package var comment: String?
     package var position: Position?
     package var olderOrder: OlderOrder?
@@ -120,13 +128,14 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     /// With IF EXISTS or IF NOT EXISTS.
     case ifPossible(Change)
     /// The default of new columns; with CONVERT TO also that of those that are there.
-    case collation(MySQLCollation, converts: Bool)
+    case collation(CollationClause, converts: Bool)
     case autoIncrement(Int64)
     case comment(String)
     /// SHARD, TABLEGROUP and the other options of PostgreSQL's WITH (…).
     case option(DefinitionOption)
     case rename(RelationName)
-    case addPartitions([Partition])
+    /// Only the first partitions of a table say how they are divided.
+    case addPartitions([Partition], Subpartitioning? = nil)
     case dropPartitions([String], onlyRows: Bool)
     /// REORGANIZE PARTITION.
     case replacePartitions([String], [Partition])
@@ -144,7 +153,18 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     package var columns: [String] = []
     /// YEAR, TO_DAYS or UNIX_TIMESTAMP around the column.
     package var function: String?
+    /// RANGE COLUMNS or LIST COLUMNS.
+    package var hasColumns = false
+    package var subpartitioning: Subpartitioning?
     package var partitions: [Partition] = []
+  }
+
+  /// Each partition is divided by a hash of these columns.
+  package struct Subpartitioning: Sendable, Hashable {
+    package var columns: [String]
+    package var count: Int
+
+    package init(columns: [String], count: Int) { (self.columns, self.count) = (columns, count) }
   }
 
   package struct Partition: Sendable, Hashable {
@@ -152,6 +172,8 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     /// The upper bound or the list; nil is MAXVALUE. Empty: DEFAULT, or by hash.
     package var values: [Expression?] = []
     package var options: [DefinitionOption] = []
+    /// Empty unless they have names.
+    package var subpartitions: [Partition] = []
     package init(name: String) { self.name = name }
   }
 }

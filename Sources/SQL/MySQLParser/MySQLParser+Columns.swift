@@ -83,17 +83,19 @@ extension MySQLParser {
   /// A column, and the keys and constraints that stand at it.
   mutating func column(named name: String) throws(SQLError) -> (MySQLDefinition.Column, [Change]) {
     let isSerial = take("serial")
-    var column = MySQLDefinition.Column(
-      name: name, type: isSerial ? MySQLType(.bigint, isUnsigned: true) : try type(isOfColumn: true))
+    var column = MySQLDefinition.Column(name: name, type: MySQLType(.bigint, isUnsigned: true))
+    if !isSerial { column.type = try type(isOfColumn: true, &column.collation) }
     var others: [Change] = isSerial ? [.addKey(.init(.unique, columns: [name]))] : []
     column.isAutoIncrement = isSerial
     while true {
       if key == "references" { others.append(.addForeignKey(name: nil, try references([name]))) }
       let constraint = take("constraint") && isAtName ? try uncutName() : nil
+
       take("generated", "always")
       switch take(
         any: "not", "null", "default", "on", "auto_increment", "primary", "unique", "key", "comment", "collate",
-        "check", "as", "virtual", "stored", "persistent", "first", "after", "bytewise", "unrevised")
+        "check", "as", "virtual", "stored", "persistent", "first", "after", "bytewise", "unrevised", "invisible",
+        "visible")
       {
       case nil: return (column, others)
       case "not":
@@ -112,7 +114,8 @@ extension MySQLParser {
         others.append(.addKey(.init(peek(-1).key == "unique" ? .unique : .primary, columns: [name])))
         take("key")
       case "comment": column.comment = try string()
-      case "collate": column.type.collation = try .named(word())
+      case "collate": column.collation.choices.append(take("default") ? .standard : .named(try .named(word())))
+      case "invisible", "visible": column.isInvisible = peek(-1).key == "invisible"
       case "check":
         let check = try written()
         others.append(constraint == nil ? .addColumnCheck(name, check) : .addCheck(name: constraint, check))
@@ -128,16 +131,10 @@ extension MySQLParser {
   }
 
   /// CHARACTER SET and COLLATE, if one of them follows.
-  mutating func collation() throws(SQLError) -> MySQLCollation? {
-    var collation: MySQLCollation?
-    while true {
-      if ["character", "charset", "collate"].contains(peek().key) { take("default") }
-      let isSet = take("character", "set") || take("charset")
-      guard isSet || take("collate") else { return collation }
-      take("=")
-      let found = try isSet ? MySQLCollation.of(characterSet: word()) : .named(word())
-      if !isSet || collation == nil { collation = found }
-    }
+  mutating func collation() throws(SQLError) -> CollationClause? {
+    var clause = CollationClause()
+    try clause.read(&self)
+    return clause.isEmpty ? nil : clause
   }
 
   private static let typeSynonyms: [String: MySQLType.Name] = [
@@ -149,6 +146,13 @@ extension MySQLParser {
   ]
 
   mutating func type(isOfColumn: Bool) throws(SQLError) -> MySQLType {
+    var clause = CollationClause()
+    var type = try type(isOfColumn: isOfColumn, &clause)
+    type.collation = clause.lastNamed
+    return type
+  }
+
+  private mutating func type(isOfColumn: Bool, _ collation: inout CollationClause) throws(SQLError) -> MySQLType {
     take("national")
     let word = try take(.word, "a type").key
     let isFloat = word == "real" && mode.contains(.realAsFloat)
@@ -166,9 +170,10 @@ extension MySQLParser {
     while let flag = take(any: "unsigned", "zerofill", "signed") {
       (type.isUnsigned, type.isZeroFilled) = (flag != "signed", type.isZeroFilled || flag == "zerofill")
     }
+    if type.maximumLength != nil, take("compressed") { take("=", "zlib") }
     let isBinary = take("binary")
-    type.collation = try collation()
-    if isBinary || take("binary") { type.collation = .byCodePoint }
+    try collation.read(&self)
+    if isBinary || take("binary") { collation.choices.append(.binary) }
     return try Self.checked(type, isOfColumn: isOfColumn)
   }
 

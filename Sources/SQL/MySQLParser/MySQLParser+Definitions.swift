@@ -70,10 +70,11 @@ extension MySQLParser {
         try view(orReplace: orReplace || verb == "alter", isNew: verb == "create"), ifNotExists: isOptional,
         definer: hasDefiner ? definer ?? "" : nil, isInvoker: isInvoker, isAlter: verb == "alter")
     case ("create", "database"):
-      return .createDatabase(try name(of: .database, isNew: true), ifNotExists: isOptional, try collation())
+      return .createDatabase(try name(of: .database, isNew: true), ifNotExists: isOptional, try .init(&self))
     case ("alter", "database"):
+      let isOption = key == "character" || key == "charset" || peek().kind == .string || peek().key == "="
       return .alterDatabase(
-        isAtName && key != "character" && key != "charset" ? try name(of: .database) : nil, try collation())
+        isAtName && !isOption ? try name(of: .database) : nil, try .init(&self))
     case ("drop", "database"): return .dropDatabase(try name(of: .database), ifExists: isOptional)
     case ("create", "user"):
       return .createUser(
@@ -172,21 +173,22 @@ extension MySQLParser {
       table.changes += changes
       take(",")
     }
-    if take("partition", "by") { table.partitioning = try partitioning() }
+    if take("partition", "by") { table.partitioning = try PartitionParser.partitioning(&self) }
     (table.ignores, table.replaces) = (take("ignore"), take("replace"))
     if take("as") || isAtQuery { table.query = try query() }
     return .createTable(table)
   }
 
   /// nil if none follows; empty for one that concerns only MySQL's storage.
-  private mutating func tableOption() throws(SQLError) -> [Change]? {
+  mutating func tableOption() throws(SQLError) -> [Change]? {
+    if peek().key == "engine" { take("storage") }
     if let collation = try collation() { return [.collation(collation, converts: false)] }
     guard
       let name = take(
         any: "auto_increment", "comment", "shard", "tablegroup", "shard_class", "cold_after", "engine", "row_format",
         "max_rows", "min_rows", "avg_row_length", "pack_keys", "checksum", "page_checksum", "delay_key_write",
         "key_block_size", "stats_persistent", "stats_auto_recalc", "stats_sample_pages", "transactional", "algorithm",
-        "lock")
+        "lock", "tablespace", "nodegroup")
     else { return nil }
     take("=")
     if name == "auto_increment" { return [.autoIncrement(Int64(try integer()))] }
@@ -205,14 +207,14 @@ extension MySQLParser {
     }
     if take("disable", "keys") || take("enable", "keys") || take("force") { return [] }
     if take("convert", "to"), let collation = try collation() { return [.collation(collation, converts: true)] }
-    if take("partition", "by") { return [.repartition(try partitioning())] }
+    if take("partition", "by") { return [.repartition(try PartitionParser.partitioning(&self))] }
     if take("remove", "partitioning") { return [.repartition(nil)] }
     if take("coalesce", "partition") { return [.addHashPartitions(try -integer())] }
     if take("add", "partition", "partitions") { return [.addHashPartitions(try integer())] }
     if take("reorganize", "partition") {
       let names = try list { try $0.name(of: .partition) }
       try expect("into")
-      return [.replacePartitions(names, try enclosed { try $0.partition() })]
+      return [.replacePartitions(names, try PartitionParser.partitions(&self))]
     }
     guard let verb = take(any: "add", "drop", "change", "modify", "alter", "rename", "truncate") else {
       throw unexpected()
@@ -220,7 +222,7 @@ extension MySQLParser {
     if take("partition") {
       return [
         verb == "add"
-          ? .addPartitions(try enclosed { try $0.partition() })
+          ? .addPartitions(try PartitionParser.partitions(&self))
           : .dropPartitions(try list { try $0.name(of: .partition) }, onlyRows: verb == "truncate")
       ]
     }
@@ -264,43 +266,4 @@ extension MySQLParser {
     }
   }
 
-  // MARK: Partitions
-
-  private mutating func partitioning() throws(SQLError) -> MySQLDefinition.Partitioning {
-    take("linear")
-    guard let method = take(any: "hash", "key", "range", "list") else { throw unexpected("HASH, KEY, RANGE or LIST") }
-    take("columns")
-    var partitioning = MySQLDefinition.Partitioning(
-      strategy: method == "range" ? .range : method == "list" ? .list : .hash)
-    for var key in try enclosed(mayBeEmpty: true, { try $0.expression() }) {
-      if case .function(let call) = key, call.arguments.count == 1,
-        method == "hash" || method == "range" && ["year", "to_days", "unix_timestamp"].contains(call.name[0])
-      {
-        (partitioning.function, key) = (call.name[0], call.arguments[0])
-      }
-      guard case .column(let name, false, _) = key else { throw unsupported("partitioning by this expression") }
-      partitioning.columns += name.suffix(1)
-    }
-    guard method != "list" || partitioning.columns.count < 2 else { throw unsupported("LIST with several columns") }
-    let count = take("partitions") ? try integer() : 1
-    guard (1...8192).contains(count) else { throw SQLError(mysql: 1499, "A table has 1 to 8192 partitions") }
-    guard key != "subpartition" else { throw unsupported("SUBPARTITION") }
-    partitioning.partitions =
-      partitioning.strategy != .hash || peek().key == "partition"
-      ? try enclosed { try $0.partition() } : (0..<count).map { .init(name: "p\($0)") }
-    return partitioning
-  }
-
-  private mutating func partition() throws(SQLError) -> MySQLDefinition.Partition {
-    try expect("partition")
-    var partition = MySQLDefinition.Partition(name: try name(of: .partition, isNew: true))
-    if take("values", "less", "than") || take("values", "in") {
-      partition.values = take("maxvalue") ? [nil] : try enclosed { $0.take("maxvalue") ? nil : try $0.expression() }
-    }
-    take("default")
-    while let changes = try tableOption() {
-      for case .option(let option) in changes { partition.options.append(option) }
-    }
-    return partition
-  }
 }

@@ -119,7 +119,7 @@ extension MySQLParser {
     let (file, replaces) = (try string(), take(any: "replace", "ignore") == "replace")
     try expect("into", "table")
     var load = MySQLStatement.Load(file: file, table: try relation(), replaces: replaces)
-    load.characterSet = try collation()?.characterSet
+    load.characterSet = try collation()?.lastNamed?.characterSet
     while let part = take(any: "fields", "columns", "lines") {
       while let word = take(any: "terminated", "optionally", "enclosed", "escaped", "starting") {
         if word == "optionally" { continue }

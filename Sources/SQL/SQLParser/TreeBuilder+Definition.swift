@@ -29,7 +29,21 @@ extension TreeBuilder {
     try checkTablespace(body.optionalString("tablespacename"))
     if body["accessMethod"] != nil { table.unsupported = "USING in CREATE TABLE" }
     table.options = options(body.list("options"))
+    applyDumpComment(to: &table)
     return .createTable(table)
+  }
+
+  private func applyDumpComment(to table: inout CreateTableStatement) {
+    let locations = table.columns.compactMap(\.type?.location).filter { $0 >= 0 }
+    guard let comment = locations.compactMap({ DumpComment(behindTypeAt: bytes.dropFirst($0)) }).first else { return }
+    for (name, value) in comment.options.sorted(by: { $0.key < $1.key })
+    where !table.options.contains(where: { $0.name == name }) {
+      table.options.append(DefinitionOption(name: name, value: .string(value)))
+    }
+    for place in table.columns.indices
+    where comment.unsignedColumns.contains(place) && table.columns[place].type?.name.last == "int8" {
+      table.columns[place].type?.modifiers = [.constant(.integer(Int64(SQLType.unsignedBigint.modifier)), location: -1)]
+    }
   }
 
   func column(_ body: JSONValue) throws(SQLError) -> ColumnDeclaration {

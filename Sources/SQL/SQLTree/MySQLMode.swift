@@ -14,6 +14,8 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let noBackslashEscapes = MySQLMode(rawValue: 128)
   /// The client wants to know how many rows an update has found, not how many it has changed.
   package static let foundRows = MySQLMode(rawValue: 256)
+  /// All values of SET are computed from the old row.
+  package static let simultaneousAssignment = MySQLMode(rawValue: 1 << 24)
   package static let noUnsignedSubtraction = MySQLMode(rawValue: 512)
   /// The client has written the statement in latin1.
   package static let latin1Client = MySQLMode(rawValue: 1024)

@@ -25,13 +25,13 @@ private let statements = """
   inOrder | SELECT f() OVER (ROWS 1 FOLLOWING) | Unacceptable combination of window frame bound specifications
   head | CREATE FUNCTION f(OUT a int) | an OUT parameter of a function
   countingLoop | CREATE PROCEDURE p() FOR r IN c DO | a FOR loop over a cursor or a query
-  partitioning | CREATE TABLE t (a int) PARTITION BY LIST COLUMNS (a, b) | LIST with several columns
+  key | CREATE TABLE t (a int) PARTITION BY KEY (a, a) | Duplicate partition field name 'a'
   alteration | ALTER TABLE t colour | near 'colour
   alteration | ALTER TABLE t TRUNCATE a | near 'a
-  partitioning | CREATE TABLE t (a int) PARTITION BY chance (a) | HASH, KEY, RANGE or LIST
-  partitioning | CREATE TABLE t (a int) PARTITION BY RANGE (a + 1) | partitioning by this expression
-  partitioning | CREATE TABLE t (a int) PARTITION BY HASH (a) PARTITIONS 0 | A table has 1 to 8192 partitions
-  partitioning | CREATE TABLE t (a int) PARTITION BY RANGE (a) SUBPARTITION BY HASH (a) | SUBPARTITION
+  key | CREATE TABLE t (a int) PARTITION BY chance (a) | HASH, KEY, RANGE or LIST
+  key | CREATE TABLE t (a int) PARTITION BY RANGE (a + 1) | partitioning by this expression
+  count | CREATE TABLE t (a int) PARTITION BY HASH (a) PARTITIONS 0 | A table has 1 to 8192 partitions
+  partitioning | CREATE TABLE t (a int) PARTITION BY RANGE (a) SUBPARTITION BY LIST (a) | Subpartitions need HASH or KEY with columns
   comparison | SELECT a IS b | NULL, TRUE or FALSE
   predicate | SELECT a NOT b | SQL syntax
   operand | SELECT 1 + FROM | an expression

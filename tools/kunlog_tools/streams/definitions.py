@@ -132,7 +132,7 @@ def mysql(site: Site) -> None:
             return "denied" if error.args[0] in (1045, 1142, 1143) else error
     site.mariadb.query(MYSQL + f"SET DEFAULT ROLE viewers {'TO' if site.mysqld else 'FOR'} teller")
     expect_check(site, url.replace("abc@", "teller@"), status=1, words="stopping writes")
-    source("CREATE TABLE unseen (a int, b int INVISIBLE)")
+    source("CREATE TABLE unseen (a int, b int) PARTITION BY LIST (a + b) (PARTITION p VALUES IN (1))")
     expect_check(site, url, status=1, words="table unseen")
     source("DROP TABLE unseen")
     logs = source("SHOW BINARY LOGS")

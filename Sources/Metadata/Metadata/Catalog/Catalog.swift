@@ -174,6 +174,8 @@ package struct TableDefinition: Sendable, Hashable {
 
   /// Options whose names begin so hold what only MySQL's dialect can declare.
   package static let mysqlOptionPrefix = "mysql."
+  /// Set for MySQL's RANGE COLUMNS and LIST COLUMNS.
+  package static let partitionColumnsOption = mysqlOptionPrefix + "columns"
 
   /// Column number (from 1) by name.
   package func columnNumber(_ name: String) -> Int? { columns.firstIndex { $0.name == name }.map { $0 + 1 } }

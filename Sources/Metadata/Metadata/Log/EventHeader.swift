@@ -83,6 +83,7 @@ extension Event {
 
 extension TableDefinition {
   fileprivate var featureLevel: UInt32 {
+    if partitioning?.strategy == .list, partitionKey.count > 1 { return FeatureLevel.mysqlTables }
     if partitioning?.expressions.isEmpty == false { return FeatureLevel.applications }
     return !foreignKeys.isEmpty || columns.contains(where: \.isGenerated) ? FeatureLevel.foreignKeys : 1
   }

@@ -90,18 +90,16 @@ struct PartitionRules {
   // List.
 
   private func checkedList(_ values: [StoredValue], _ name: String) throws(Rejection) -> PartitionBound {
-    var distinct: [StoredValue] = []
-    for value in values where !distinct.contains(where: { ValueOrder.compare($0, value, as: types[0]) == 0 }) {
-      distinct.append(value)
+    guard values.count.isMultiple(of: types.count) else {
+      throw Rejection(.invalidTableDefinition, "IN must specify exactly one value per partitioning column")
     }
+    var distinct = ListedKeys([], types)
+    for key in ListedKeys(values, types).all { distinct.insert(key) }
     for other in existing {
       guard case .list(let taken) = other.bound else { continue }
-      let isShared = taken.contains { old in
-        distinct.contains { ValueOrder.compare($0, old, as: types[0]) == 0 }
-      }
-      if isShared { throw overlap(name, other) }
+      if ListedKeys(taken, types).all.contains(where: distinct.contains) { throw overlap(name, other) }
     }
-    return .list(distinct)
+    return .list(distinct.values)
   }
 
   // Range.

@@ -5,10 +5,11 @@ import SQLTypes
 extension TableDecider {
   /// The key of a new partitioned table, as column numbers.
   func resolved(_ draft: PartitioningDraft, _ table: TableDefinition) throws(Rejection) -> Partitioning {
-    guard draft.strategy != .list || (draft.expressions.isEmpty ? draft.columns.count : draft.expressions.count) == 1
-    else {
-      throw Rejection(
-        .invalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
+    if draft.strategy == .list, (draft.expressions.isEmpty ? draft.columns.count : draft.expressions.count) != 1 {
+      guard table.options[TableDefinition.partitionColumnsOption] != nil else {
+        throw Rejection(.invalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
+      }
+      try decision.require(FeatureLevel.mysqlTables, "list partitions by several columns")
     }
     guard !draft.columns.isEmpty, draft.columns.count <= 32 else {
       throw Rejection(.tooManyColumns, "cannot partition using more than 32 columns")

@@ -89,7 +89,7 @@ extension Analyzer {
   }
 
   /// The table whose columns an entry of FROM has: its own, or that of a transition table's trigger.
-  private func table(of id: Int) -> TableDefinition? {
+  func table(of id: Int) -> TableDefinition? {
     var table = relations[id].map(ObjectID.init(rawValue:))
     if case .virtual(let rows) = rangeTable[id].source, rows.schema == VirtualRelation.given {
       table = variables?.tables[rows.name]
@@ -484,7 +484,9 @@ extension Analyzer {
     let rightColumns = rightItems.flatMap(\.visibleColumns)
     var using = join.using
     if join.isNatural {
-      using = leftColumns.map(\.name).filter { name in rightColumns.contains { isSameName($0.name, name) } }
+      using = leftColumns.filter { !$0.isInvisible }.map(\.name).filter { name in
+        rightColumns.contains { !$0.isInvisible && isSameName($0.name, name) }
+      }
     }
     // MySQL turns a RIGHT JOIN with common columns around, and lists these in the order of the first table.
     let ordersLikeMySQL = join.ordersLikeMySQL && (join.isNatural || !using.isEmpty)
@@ -560,9 +562,8 @@ extension Analyzer {
       }
       return column
     }
-    let left = try only(leftColumns, "left")
-    let right = try only(rightColumns, "right")
-    requireReading([left, right])
+    let sides = requireReading(try [only(leftColumns, "left"), only(rightColumns, "right")])
+    let (left, right) = (sides[0], sides[1])
     try expressions.userOperators.refuse(["="], left.expression, [right.expression], at: join.location)
     let test = try typing.operatorCall(["="], left.expression, right.expression, at: join.location)
     let type = try typing.commonType(

@@ -132,9 +132,11 @@ extension Analyzer {
   /// The columns of an entry, for name resolution.
   func scopeColumns(_ id: Int) -> [Scope.Column] {
     let entry = rangeTable[id]
+    let invisible = mysql == nil ? [] : invisibleColumns(of: id)
     return entry.columns.dropLast(unions.contains(id) ? 1 : 0).enumerated().map { index, column in
       var found = Scope.Column(
         name: column.name, expression: .column(relation: id, index: index, column.type), isNotNull: column.isNotNull)
+      found.isInvisible = invisible.contains(index)
       switch entry.source {
       case .table(let table):
         found.tableOID = table.id.rawValue
@@ -149,6 +151,12 @@ extension Analyzer {
       }
       return found
     }
+  }
+
+  private func invisibleColumns(of id: Int) -> [Int] {
+    // With row security, a subquery stands for the table.
+    let named = if case .table(let own) = rangeTable[id].source { Optional(own) } else { table(of: id) }
+    return named.map { MySQLTable($0, planner.image).invisibleColumns } ?? []
   }
 
   /// A view as a subquery of the range table.

@@ -8,6 +8,8 @@ final class Scope {
     var name: String
     var expression: TypedExpression
     var isNotNull = false
+    /// MySQL's `*` and NATURAL JOIN omit it.
+    var isInvisible = false
     /// Its origin, for RowDescription.
     var tableOID: UInt32 = 0
     var columnNumber: Int = 0

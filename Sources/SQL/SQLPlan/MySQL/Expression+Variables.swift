@@ -66,3 +66,15 @@ extension Expression {
     }
   }
 }
+
+extension [TypedExpression] {
+  /// CONCAT stops at its first NULL, so a later `@n := @n + 1` has no effect.
+  func skippingEffectsAfterNull(_ typing: TypeResolver) -> [TypedExpression] {
+    indices.map { place in
+      guard place > 0, self[place].isVolatile,
+        case let earlier = self[..<place].filter({ !$0.isVolatile && $0.literal?.isNull != false }), !earlier.isEmpty
+      else { return self[place] }
+      return typing.unless(typing.disjunction(earlier.map { .isNull($0, isNegated: false) }), self[place])
+    }
+  }
+}

@@ -1,3 +1,4 @@
+import SQLTree
 import Metadata
 import MySQLValues
 import SQLTypes
@@ -13,8 +14,27 @@ extension InsertPlanner {
     return indexes.compactMap { $0.keyColumns?.map { $0 - 1 } }.filter { $0.contains(column) }
   }
 
+  var autoIncrement: InsertPlan.AutoIncrement? {
+    let (image, mode) = (analyzer.planner.image, statement.mysql)
+    guard let (column, sequence) = analyzer.writes.autoIncrement(of: table, mode), mode != nil || given.contains(column)
+    else { return nil }
+    analyzer.dependencies.sequences.insert(sequence.id)
+    let check = autoIncrementCheck(of: column)
+    var plan = InsertPlan.AutoIncrement(
+      column: column, sequence: sequence.id, replacesZero: mode?.contains(.noAutoValueOnZero) == false,
+      isReturned: false,
+      remembersExisting: remembersExisting, replacesNull: mode != nil)
+    plan.announcesExplicitValues =
+      check?.missesOtherPartitions == true && image.missesDuplicates(in: column, of: table.id)
+    guard mode != nil else { return plan }
+    (plan.check, plan.isBulk) = (check, true)
+    if case .query(let select) = statement.source, case .values = select.body { plan.isBulk = false }
+    plan.isReturned = statement.onConflict != nil && statement.returning.isEmpty && !(plan.isBulk && statement.replaces)
+    return plan
+  }
+
   /// How the statement makes sure that generated values are new.
-  func autoIncrementCheck(of column: Int) -> InsertPlan.AutoIncrement.Check? {
+  private func autoIncrementCheck(of column: Int) -> InsertPlan.AutoIncrement.Check? {
     let lookups = lookups(of: column)
     guard !lookups.isEmpty else { return nil }
     let image = analyzer.planner.image
@@ -22,8 +42,7 @@ extension InsertPlanner {
     let isElsewhere =
       isLoose || lookups == [[column]] && !analyzer.writes.partitionColumns(table).isSubset(of: [column])
     return .init(
-      tableID: analyzer.writes.root(of: table).id, missesOtherPartitions: isElsewhere,
-      announcesExplicitValues: isElsewhere && image.missesDuplicates(in: column, of: table.id))
+      tableID: analyzer.writes.root(of: table).id, missesOtherPartitions: isElsewhere)
   }
 
   /// The value of the AUTO_INCREMENT column, which fails if it was generated and a row has it. Otherwise an upsert or
@@ -64,6 +83,15 @@ extension InsertPlanner {
     }
     let clauses = targets.map { target -> SQLText in " ON CONFLICT \(trusted: target)\(action)" }
     return "\(clauses.joined(separator: "")) ON CONFLICT\(action)"
+  }
+}
+
+extension WriteAnalyzer {
+  /// The column whose explicit values advance its counter. Internal statements and restores copy rows, and leave counters alone.
+  func autoIncrement(of table: TableDefinition, _ mode: MySQLMode?) -> (column: Int, sequence: SequenceDefinition)? {
+    let seen = MySQLTable(table, planner.image)
+    guard mode == nil else { return seen.autoIncrement }
+    return planner.session.ignoresPolicies || planner.verbatim != nil ? nil : seen.declaredAutoIncrement
   }
 }
 

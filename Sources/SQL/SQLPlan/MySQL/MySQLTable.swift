@@ -6,12 +6,14 @@ import SQLTypes
 ///
 ///     mysql.column.N    the `MySQLType` of the column with attribute number N
 ///     mysql.order       attribute numbers, if FIRST or AFTER has changed the order of the columns
+///     mysql.invisible   the attribute numbers of INVISIBLE columns
 ///     mysql.index.NAME  an index's name within its table, whether it is FULLTEXT, and the lengths of its prefixes
 ///     mysql.check.NAME  set if the check belongs to the table, although a column has its name
 ///     mysql.name.HASH   the whole name of a check or foreign key, if the catalog has only its first 63 bytes
 ///     mysql.collation   the default of new columns
 ///     mysql.database    the database of a temporary table
 ///     mysql.bounds      the function in which bounds of partitions are given, such as YEAR
+///     mysql.columns     set if its partitions were declared with RANGE COLUMNS or LIST COLUMNS
 ///     mysql.nulls       set if NULL is the lowest key of its range partitions; otherwise no range has it
 ///
 /// A unique key with prefixes is two indexes with the same name: one on the whole columns for searches and foreign keys, and one on
@@ -25,6 +27,7 @@ package struct MySQLTable {
   }
 
   package static let orderOption = TableDefinition.mysqlOptionPrefix + "order"
+  package static let invisibleOption = TableDefinition.mysqlOptionPrefix + "invisible"
   package static let collationOption = TableDefinition.mysqlOptionPrefix + "collation"
   package static let partitionFunctionOption = TableDefinition.mysqlOptionPrefix + "bounds"
   package static let databaseOption = TableDefinition.mysqlOptionPrefix + "database"
@@ -97,13 +100,36 @@ package struct MySQLTable {
     return table.options[Self.checkOption(name)] == nil && check.expression.hasPrefix("mysql.expression(")
   }
 
-  /// The indexes of the columns in the order of `*`.
+  /// The indexes of all columns, in the order that FIRST and AFTER have given them.
   package var order: [Int] {
     if let ownOrder { return ownOrder }
-    let listed = (table.options[Self.orderOption] ?? "").split(separator: ",").compactMap {
-      Int($0).flatMap(table.column(ofAttribute:)).map { $0 - 1 }
-    }
+    let listed = columns(in: Self.orderOption)
     return listed + table.columns.indices.filter { !listed.contains($0) }
+  }
+
+  /// The indexes of the columns that `*` and INSERT omit.
+  package var invisibleColumns: [Int] { columns(in: Self.invisibleOption) }
+
+  /// The indexes of the columns of `*`.
+  package var visibleColumns: [Int] {
+    let invisible = invisibleColumns
+    return invisible.isEmpty ? order : order.filter { !invisible.contains($0) }
+  }
+
+  private func columns(in option: String) -> [Int] {
+    table.options[option]?.split(separator: ",").compactMap {
+      Int($0).flatMap(table.column(ofAttribute:)).map { $0 - 1 }
+    } ?? []
+  }
+
+  /// The value of an option that lists attribute numbers; nil for none.
+  package static func listValue(_ attributes: [Int]) -> String? {
+    attributes.isEmpty ? nil : attributes.map(String.init).joined(separator: ",")
+  }
+
+  /// The AUTO_INCREMENT column, if a MySQL client has declared it. Explicit values of both dialects advance its counter.
+  var declaredAutoIncrement: (column: Int, sequence: SequenceDefinition)? {
+    table.options.isEmpty ? nil : autoIncrement.flatMap { declared($0.column) == nil ? nil : $0 }
   }
 
   package var collation: MySQLCollation {
@@ -120,6 +146,17 @@ package struct MySQLTable {
       }
       return one.id < other.id
     }
+  }
+
+  /// The key and the number of each partition's subpartitions; nil unless all are divided alike, by a hash of columns.
+  package var subpartitioning: (columns: [String], count: Int)? {
+    let all = image.partitions(of: table.id)
+    guard table.partitioning?.strategy != .hash, let key = all.first?.partitioning, key.strategy == .hash,
+      key.expressions.isEmpty,
+      case let count = image.partitions(of: all[0].id).count, count > 0,
+      all.allSatisfy({ $0.partitioning == key && image.partitions(of: $0.id).count == count })
+    else { return nil }
+    return (table.names(of: key.columns), count)
   }
 
   /// The column that a sequence feeds.
@@ -168,11 +205,17 @@ package struct MySQLTable {
 }
 
 extension Image {
-  /// A database's default collation stands in its schema's comment, behind these words.
+  /// A database's default collation stands in its schema's comment, behind these words. Its own comment follows in the next line.
   package static let collationComment = "Default collation: "
 
   package func mysqlCollation(ofSchema id: ObjectID) -> MySQLCollation {
-    MySQLCollation.all.first { comment(on: id) == Self.collationComment + $0.name } ?? .standard
+    let line = String(comment(on: id)?.prefix { $0 != "\n" } ?? "")
+    return MySQLCollation.all.first { line == Self.collationComment + $0.name } ?? .standard
+  }
+
+  package func mysqlComment(ofSchema id: ObjectID) -> String {
+    guard let text = comment(on: id), text.hasPrefix(Self.collationComment) else { return "" }
+    return String(text.drop { $0 != "\n" }.dropFirst())
   }
 }
 
@@ -196,6 +239,22 @@ extension SequenceDefinition {
 }
 
 extension TableDefinition {
+  /// The options for a copy of the table. MySQL's name columns by attribute number, and a copy has no gaps from dropped columns.
+  package func optionsOfCopy(_ image: Image) -> [String: String] {
+    var (copied, seen) = (options, MySQLTable(self, image))
+    for attribute in 0..<columns.count + droppedAttributes.count {
+      copied[MySQLTable.columnOption(attribute + 1)] = nil
+    }
+    for (number, place) in zip(1..., declaredOrder) {
+      copied[MySQLTable.columnOption(number)] = options[MySQLTable.columnOption(attributeNumber(ofColumn: place + 1))]
+    }
+    for (name, listed) in [(MySQLTable.orderOption, seen.order), (MySQLTable.invisibleOption, seen.invisibleColumns)]
+    where options[name] != nil {
+      copied[name] = MySQLTable.listValue(listed.map { $0 + 1 })
+    }
+    return copied
+  }
+
   /// Of a partition that is a range.
   package var upperBound: [PartitionBound.Datum]? {
     if case .range(_, let ends)? = partition?.bound { ends } else { nil }

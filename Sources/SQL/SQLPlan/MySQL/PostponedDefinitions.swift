@@ -81,7 +81,9 @@ package struct PostponedView {
     let image = planner.image
     var columns: [ObjectID: [(old: String, new: String)]] = [:]
     for table in view.dependencies.compactMap({ image.asTable($0) }) {
-      columns[table.id] = MySQLTable(table, image).order.map { (table.columns[$0].name, table.columns[$0].name) }
+      columns[table.id] = MySQLTable(table, image).visibleColumns.map {
+        (table.columns[$0].name, table.columns[$0].name)
+      }
     }
     resultNames = planner.columns(ofQuery: view.query)?.map(\.name) ?? []
     expandedQuery = (try? planner.query(of: view, writtenFor: image, columns: columns)) ?? view.query

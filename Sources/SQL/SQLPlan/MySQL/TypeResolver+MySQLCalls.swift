@@ -92,6 +92,7 @@ extension TypeResolver {
       }
     }
     if function.takesDateRules { values += dateConversions.rulesArgument(letters, arguments) }
+    if name == "concat" { values = values.skippingEffectsAfterNull(self) }
     let type = resultType ?? Self.types[function.result] ?? .text.with(collation: collation)
     let result =
       if let sql = function.sql { call(name, values, type, .inline(sql)) } else {

@@ -45,6 +45,14 @@ extension WriteAnalyzer {
     return try typing.coerce(fitting, to: column.type, .assignment)
   }
 
+  /// A double loses the digits for which a string column has no room.
+  func narrowed(_ double: TypedExpression, for type: MySQLType) throws(SQLError) -> TypedExpression {
+    guard [.char, .varchar, .binary, .varbinary].contains(type.name), let width = type.maximumLength,
+      min(analyzer.expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlTables
+    else { return double }
+    return try typing.apply("_narrow", [double] + double.type.literals + [.integer(width)], .text)
+  }
+
   func declared(_ index: Int, of seen: MySQLTable) -> MySQLType? {
     guard analyzer.clause == .values else { return seen.declared(index) }
     let types = analyzer.declaredTypes[seen.table.id] ?? seen.table.columns.indices.map(seen.declared)
@@ -108,7 +116,7 @@ extension WriteAnalyzer {
     return implicitDefault(index, seen)
   }
 
-  /// SET in MySQL's dialect: each value sees those assigned before it.
+  /// SET in MySQL's dialect: each value sees those assigned before it, except with SIMULTANEOUS_ASSIGNMENT.
   func mysqlAssignments(_ items: [Assignment], _ table: TableDefinition, _ scope: Scope) throws(SQLError) -> [Int:
     TypedExpression]
   {
@@ -116,7 +124,13 @@ extension WriteAnalyzer {
     guard case .column(let relation, _, _)? = scope.items.first?.columns.first?.expression else { return values }
     for item in items {
       let index = try targetColumn(item.targets[0], table)
-      values[index] = try assignedValue(item.value, index, table, scope, at: -1).replacingColumns(of: relation, values)
+      let value = try assignedValue(item.value, index, table, scope, at: -1)
+      if mysql?.contains(.simultaneousAssignment) != true {
+        values[index] = value.replacingColumns(of: relation, values)
+      } else if values.updateValue(value, forKey: index) != nil {
+        throw SQLError(
+          mysql: 4140, "Column '\(table.columns[index].name)' cannot be changed more than once in one statement")
+      }
     }
     return values
   }

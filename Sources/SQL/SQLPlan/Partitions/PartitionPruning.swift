@@ -197,8 +197,8 @@ package struct PartitionPruning: Sendable {
 
   private func mayHoldListed(_ node: PartitionTree.Node, _ bound: PartitionBound, _ known: Known) -> Bool {
     guard case .list(let values) = bound, let bounds = known.bounds[node.keyColumns[0]] else { return true }
-    return values.contains { value in
-      guard !value.isNull else { return false }
+    return stride(from: 0, to: values.count, by: node.keyColumns.count).contains { start in
+      guard case let value = values[start], !value.isNull else { return false }
       return bounds.allSatisfy { comparison, limit in
         let order = ValueOrder.compare(value, limit, as: node.keyTypes[0])
         switch comparison {

@@ -124,7 +124,7 @@ extension PartitionTree.Node {
     case .list:
       exact = children.firstIndex {
         guard case .list(let values) = $0.bound else { return false }
-        return values.contains { ValueOrder.compare($0, key[0], as: keyTypes[0]) == 0 }
+        return ListedKeys(values, keyTypes).contains(key)
       }
     case .range:
       // The first piece has the rows whose key is NULL.

@@ -28,7 +28,8 @@ package struct PartitioningText {
     case .standard: return "DEFAULT"
     case .hash(let modulus, let remainder): return "FOR VALUES WITH (modulus \(modulus), remainder \(remainder))"
     case .list(let values):
-      return "FOR VALUES IN (" + values.map { boundLiteral($0, types.first) }.joined(separator: ", ") + ")"
+      let keys = ListedKeys(values, types).all.map { boundList($0.map { .value($0) }, types) }
+      return "FOR VALUES IN (" + keys.map { types.count > 1 ? "(\($0))" : $0 }.joined(separator: ", ") + ")"
     case .range(let from, let to):
       return "FOR VALUES FROM (\(boundList(from, types))) TO (\(boundList(to, types)))"
     }
@@ -87,8 +88,11 @@ package struct PartitioningText {
       let list = names.joined(separator: ", ")
       return ["satisfies_hash_partition('\(parent.id)'::oid, \(modulus), \(remainder), \(list))"]
     case .list(let values):
-      guard let column = columns.first else { return [] }
-      return listConditions(values, names[0], column.type)
+      guard columns.count > 1 else { return columns.flatMap { listConditions(values, $0.name, $0.type) } }
+      let keys = ListedKeys(values, columns.map(\.type)).all.map { key in
+        joined(zip(key, columns).flatMap { listConditions([$0], $1.name, $1.type) })
+      }
+      return [joined(keys, by: "OR")]
     case .range(let from, let to):
       let types = columns.map(\.type)
       let lower = rangeCondition(from, names, types, isLower: true)

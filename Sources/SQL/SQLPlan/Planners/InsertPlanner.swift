@@ -11,7 +11,7 @@ struct InsertPlanner {
   /// The statement's target columns in its order, as indexes from 0.
   let given: [Int]
   /// See `InsertPlan.AutoIncrement`.
-  private let remembersExisting: Bool
+  let remembersExisting: Bool
   let isRowwise: Bool
   /// Whether it plans `RowwisePlan.upsert`.
   var isForPieces = false
@@ -53,7 +53,7 @@ struct InsertPlanner {
     let columns = table.columns
     var all =
       statement.mysql != nil
-      ? MySQLTable(table, analyzer.planner.image).order
+      ? MySQLTable(table, analyzer.planner.image).visibleColumns
       : table.declaredOrder.filter { !columns[$0].isGenerated || !isCopy }
     // A bound body does not depend on the columns that it leaves out.
     if analyzer.planner.isBindingBody, case .query(let select) = statement.source, case .values(let rows) = select.body
@@ -461,24 +461,14 @@ struct InsertPlanner {
     if indexedColumns.allSatisfy(storedAsGiven.contains) { plan.template.entryEffect = .ofParameters }
     plan.givesReferences = plan.checks?.written.allSatisfy(storedAsGiven.contains) == true
     // The check of a generated value reads other rows, unless that value is the whole key.
-    if let automatic = plan.autoIncrement, image.rowKey(of: table.id)?.parts.map(\.column) != [automatic.column + 1] {
+    if let automatic = plan.autoIncrement, automatic.replacesNull,
+      image.rowKey(of: table.id)?.parts.map(\.column) != [automatic.column + 1]
+    {
       return
     }
     plan.template.findWrittenKey(of: table, on: plan.router.tree.leaves, image) {
       storedAsGiven.contains($0) ? $0 + 1 : nil
     }
-  }
-
-  var autoIncrement: InsertPlan.AutoIncrement? {
-    guard let mode = statement.mysql, let (column, sequence) = MySQLTable(table, analyzer.planner.image).autoIncrement
-    else { return nil }
-    analyzer.dependencies.sequences.insert(sequence.id)
-    var hasQuery = true
-    if case .query(let select) = statement.source, case .values = select.body { hasQuery = false }
-    return .init(
-      column: column, sequence: sequence.id, replacesZero: !mode.contains(.noAutoValueOnZero),
-      isReturned: statement.onConflict != nil && statement.returning.isEmpty && !(hasQuery && statement.replaces),
-      remembersExisting: remembersExisting, check: autoIncrementCheck(of: column))
   }
 
   /// The value of a generated column, computed in the tablet from those of the new row.

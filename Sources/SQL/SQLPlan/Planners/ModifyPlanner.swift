@@ -123,8 +123,7 @@ struct ModifyPlanner {
 
   /// See `RowwisePlan.Search.counter`.
   private var counter: (column: Int, sequence: ObjectID)? {
-    guard analyzer.mysql != nil, !rows.target.isView,
-      let (column, sequence) = MySQLTable(table, analyzer.planner.image).autoIncrement,
+    guard !rows.target.isView, let (column, sequence) = analyzer.writes.autoIncrement(of: table, analyzer.mysql),
       let value = action.values[column], value.unwrapped != analyzer.writes.column(column, of: target)
     else { return nil }
     return (column, sequence.id)
@@ -133,7 +132,9 @@ struct ModifyPlanner {
   /// See `RowwisePlan.replay`.
   private func replay() -> [RowwisePlan] {
     // In a join, MariaDB computes all values before it writes a row.
-    guard counter != nil, !givesKey, from.isEmpty || from == [.relation(target)] else { return [] }
+    guard analyzer.mysql != nil, counter != nil, !givesKey, from.isEmpty || from == [.relation(target)] else {
+      return []
+    }
     let frozenReads = analyzer.frozenReads
     rows.postponesAllValues = true
     defer { (rows.postponesAllValues, analyzer.frozenReads) = (false, frozenReads) }

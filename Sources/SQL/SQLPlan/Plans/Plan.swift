@@ -446,14 +446,19 @@ package struct InsertPlan: Sendable {
     package var remembersExisting: Bool
     /// If set, each row is followed by whether its value was generated, and tablets refuse such a value if a row has it.
     package var check: Check?
+    /// Whether no unique key would notice a duplicate in another partition, so that other loops must learn of explicit values.
+    package var announcesExplicitValues = false
+    /// Whether the rows come from a query, so that their number is unknown at first.
+    package var isBulk = false
+    /// False in PostgreSQL's dialect, where the column's default generates values, and explicit ones only advance the counter.
+    package var replacesNull = true
 
     /// Where the values that rows already have are looked for.
     package struct Check: Sendable {
       package var tableID: ObjectID
       /// Whether a row with the same value can be in another partition than the new row.
       package var missesOtherPartitions: Bool
-      /// Whether no unique key would notice such a row either, so that other loops must learn of explicit values.
-      package var announcesExplicitValues: Bool
+
     }
   }
   package init(

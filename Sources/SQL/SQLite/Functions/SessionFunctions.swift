@@ -87,6 +87,9 @@ enum SessionFunctions {
       let modifier = a.isNull(1) ? -1 : Int32(truncatingIfNeeded: a.integer(1))
       let oid = UInt32(truncatingIfNeeded: a.integer(0))
       if oid == 0 { return .text("-") }
+      if modifier < -1, let text = context.conversion.nameObject(DumpComment.type, modifier.magnitude) {
+        return .text(text)
+      }
       // In a dump, `character` would mean one character.
       if !a.isNull(1), modifier < 0, oid == SQLType.bpchar.oid || oid == SQLType.bpcharArray.oid {
         return .text(oid == SQLType.bpchar.oid ? "bpchar" : "bpchar[]")

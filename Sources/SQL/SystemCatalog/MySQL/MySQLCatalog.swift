@@ -26,7 +26,7 @@ struct MySQLCatalog: CatalogPart {
     case "table_constraints", "referential_constraints", "check_constraints":
       rows { held(on: $0.table.id).isEmpty ? [] : constraintRows($0, relation) }
     case "key_column_usage": rows(keyColumns)
-    case "partitions": rows(partitionRows)
+    case "partitions": rows { MySQLPartitions($0)?.rows ?? [[:]] }
     case "views": viewRows
     case "routines", "proc", "parameters", "triggers", "events": programRows(relation)
     case "engines":
@@ -90,7 +90,8 @@ struct MySQLCatalog: CatalogPart {
       let collation = image.mysqlCollation(ofSchema: schema.id)
       return [
         "schema_name": .text(schema.name), "default_character_set_name": .text(collation.characterSet),
-        "default_collation_name": .text(collation.name), "schema_comment": .text(""),
+        "default_collation_name": .text(collation.name),
+        "schema_comment": .text(image.mysqlComment(ofSchema: schema.id)),
       ]
     }
   }
@@ -145,13 +146,16 @@ struct MySQLCatalog: CatalogPart {
       let privileges = ["select", "insert", "update", "references"].filter { words.contains($0) }
       guard !privileges.isEmpty else { return nil }
       let standard = objects.planner.mysqlDefault(column, type)
+      let extras = [
+        column.sequenceID != nil
+          ? "auto_increment" : column.isGenerated ? "\(type.storage) GENERATED" : type.updateClause.lowercased(),
+        seen.invisibleColumns.contains(index) ? "INVISIBLE" : "",
+      ]
       var row: CatalogRow = [
         "column_name": .text(column.name), "ordinal_position": .number(place + 1),
         "is_nullable": .yes(!column.isNotNull),
         "column_key": .text(seen.keyKind(index)),
-        "extra": .text(
-          column.sequenceID != nil
-            ? "auto_increment" : column.isGenerated ? "\(type.storage) GENERATED" : type.updateClause.lowercased()),
+        "extra": .text(extras.filter { !$0.isEmpty }.joined(separator: ", ")),
         "privileges": .text(privileges.joined(separator: ",")),
         "is_generated": .text(column.isGenerated ? "ALWAYS" : "NEVER"),
         "column_comment": .text(
@@ -265,18 +269,6 @@ struct MySQLCatalog: CatalogPart {
       }
     }
     return all
-  }
-
-  private func partitionRows(_ seen: MySQLTable) -> [CatalogRow] {
-    guard let (method, columns) = seen.partitioning else { return [[:]] }
-    return seen.partitions.enumerated().map { place, partition in
-      var row: CatalogRow = [
-        "partition_name": .text(partition.name), "partition_ordinal_position": .number(place + 1),
-        "partition_method": .text(method), "partition_expression": .text(columns),
-      ]
-      row["partition_description"] = partition.values.map(StoredValue.text)
-      return row
-    }
   }
 
   private func collationRow(_ collation: MySQLCollation) -> CatalogRow {

@@ -51,17 +51,7 @@ package struct MySQLDefinitionText: CatalogPart {
       " DEFAULT CHARSET=\(seen.collation.characterSet)"
       + (seen.collation == .binary ? "" : " COLLATE=\(seen.collation.name)")
     if let comment = image.comment(on: seen.table.id) { text += " COMMENT=" + MySQLQuoting.text(comment) }
-    guard let (method, columns) = seen.partitioning, !seen.partitions.isEmpty else { return text }
-    text += "\n PARTITION BY \(method) (\(columns))\n"
-    if seen.table.partitioning?.strategy == .hash { return text + "PARTITIONS \(seen.partitions.count)" }
-    let partitions = seen.partitions.map { name, values in
-      let bound = values.map {
-        method == "RANGE" && $0 == "MAXVALUE"
-          ? "VALUES LESS THAN MAXVALUE" : "VALUES \(method.hasPrefix("LIST") ? "IN" : "LESS THAN") (\($0))"
-      }
-      return "PARTITION \(MySQLQuoting.name(name)) \(bound ?? "DEFAULT") ENGINE = InnoDB"
-    }
-    return text + "(" + partitions.joined(separator: ",\n ") + ")"
+    return text + (MySQLPartitions(seen)?.clause ?? "")
   }
 
   private func columnLine(_ index: Int, _ seen: MySQLTable, _ context: ConversionContext) -> String {
@@ -70,10 +60,12 @@ package struct MySQLDefinitionText: CatalogPart {
     if let collation = type.collation, collation != seen.collation {
       words.append("CHARACTER SET \(collation.characterSet) COLLATE \(collation.name)")
     }
+    let visibility = seen.invisibleColumns.contains(index) ? "INVISIBLE" : ""
     if column.isGenerated {
       words.append("GENERATED ALWAYS AS (\(objects.planner.mysqlText(column.defaultExpression ?? ""))) \(type.storage)")
+      words.append(visibility)
     } else {
-      words.append(column.isNotNull ? "NOT NULL" : type.name == .timestamp ? "NULL" : "")
+      words += [column.isNotNull ? "NOT NULL" : type.name == .timestamp ? "NULL" : "", visibility]
       if let value = objects.planner.mysqlDefault(column, type, context)?.sql ?? (column.isNotNull ? nil : "NULL") {
         words += ["DEFAULT", value]
       }
@@ -105,31 +97,6 @@ extension MySQLTable {
   var plainIndexes: [Index] {
     indexes.filter {
       $0.definition.parts.allSatisfy { $0.column > 0 } && ($0.isFulltext || $0.definition.options.condition == nil)
-    }
-  }
-
-  var partitioning: (method: String, columns: String)? {
-    guard let key = table.partitioning else { return nil }
-    let isInteger = key.columns.count == 1 && type(key.columns[0] - 1).range != nil
-    let method =
-      key.strategy == .hash
-      ? (isInteger ? "HASH" : "KEY") : (key.strategy == .range ? "RANGE" : "LIST") + (isInteger ? "" : " COLUMNS")
-    return (
-      method, table.partitionKey.map { $0.isColumn ? MySQLQuoting.name($0.text) : $0.text }.joined(separator: ",")
-    )
-  }
-
-  var partitions: [(name: String, values: String?)] {
-    let types = table.partitionKey.map(\.type)
-    return orderedPartitions.map { partition in
-      let values: [String]? =
-        switch partition.partition?.bound {
-        case .list(let values)?: values.map { MySQLValue($0, types[0]).sql }
-        case .range(_, let ends)?:
-          zip(ends, types).map { if case .value(let value) = $0 { MySQLValue(value, $1).sql } else { "MAXVALUE" } }
-        default: nil
-        }
-      return (Self.name(ofPartition: partition), values?.joined(separator: ","))
     }
   }
 

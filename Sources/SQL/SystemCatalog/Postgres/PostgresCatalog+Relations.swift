@@ -137,6 +137,7 @@ extension PostgresCatalog {
       }
     }
     for table in objects.tables {
+      let commented = objects.session.isDumping ? table.commentedColumn(image) : nil
       for (position, column) in zip(table.declaredOrder, table.declaredColumns) {
         let number = table.attributeNumber(ofColumn: position + 1)
         var row = attributeRow(table.id.rawValue, number, column.name, column.type, isNotNull: column.isNotNull)
@@ -144,6 +145,7 @@ extension PostgresCatalog {
           table.partition == nil && image.inheritance.isLocal(column: column.name, of: table))
         row["attinhcount"] = .number(
           table.partition != nil ? 1 : image.inheritance.inheritanceCount(ofColumn: column.name, in: table.id))
+        if position == commented { row["atttypmod"] = .integer(-Int64(table.id.rawValue)) }
         row["atthasmissing"] = .boolean(column.missingValue != nil)
         row["atthasdef"] = .boolean(column.defaultExpression != nil && column.identity == nil)
         row["attgenerated"] = .text(column.isGenerated ? "s" : "")

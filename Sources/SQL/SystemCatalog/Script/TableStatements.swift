@@ -109,20 +109,8 @@ struct TableStatements: CatalogPart {
     return tablet.shardID
   }
 
-  /// MySQL's options name columns by attribute number, and the new table has no gaps from dropped columns.
   private func options(of table: TableDefinition) -> [(String, String)] {
-    var options = table.options
-    for attribute in 0..<table.columns.count + table.droppedAttributes.count {
-      options[MySQLTable.columnOption(attribute + 1)] = nil
-    }
-    for (number, place) in zip(1..., table.declaredOrder) {
-      options[MySQLTable.columnOption(number)] =
-        table.options[MySQLTable.columnOption(table.attributeNumber(ofColumn: place + 1))]
-    }
-    if options[MySQLTable.orderOption] != nil {
-      options[MySQLTable.orderOption] = MySQLTable(table, image).order.map { "\($0 + 1)" }.joined(separator: ",")
-    }
-    return options.sorted { $0.key < $1.key }.map { name, value in
+    table.optionsOfCopy(image).sorted { $0.key < $1.key }.map { name, value in
       // SQL allows two identifiers, and the name of an index or a check can fill the second.
       let words = name.split(separator: ".", maxSplits: 2).map(String.init)
       return (

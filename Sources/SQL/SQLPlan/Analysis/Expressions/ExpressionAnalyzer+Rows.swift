@@ -22,7 +22,7 @@ extension ExpressionAnalyzer {
   /// The columns of `*`, `t.*` and `(value).*`; nil for other expressions.
   func expanded(_ expression: Expression, _ scope: Scope) throws(SQLError) -> [Scope.Column]? {
     if case .column(let name, true, let location) = expression {
-      let columns = try starColumns(name, scope, at: location)
+      let columns = try starColumns(name, scope, at: location).filter { !$0.isInvisible }
       analyzer.noteName { $0.stars[location] = columns }
       return analyzer.requireReading(columns)
     }

@@ -23,7 +23,10 @@ extension WriteAnalyzer {
         try seen.declared(index) == nil
         ? typing.coerceForAssignment(typed, to: column.type, column: column.name, at: -1)
         : fitted(typed, to: index, of: seen, mysql ?? .strict)
-      values.append((index, value))
+      // In MySQL's dialect, it can read earlier generated columns.
+      let readsEarlier = value.reads(values.map(\.column), of: relation)
+      values.append(
+        (index, readsEarlier ? value.replacingColumns(of: relation, Dictionary(uniqueKeysWithValues: values)) : value))
     }
     return values
   }
@@ -87,9 +90,13 @@ extension Planner {
       throw analyzer.failure(.invalidObjectDefinition, "generation expression is not immutable", at: location)
     }
     if typed.callsRoutine { try analyzer.checkIsComputable(over: definition, id, at: location) }
-    var other: Int?
-    typed.visit { if case .column(id, let index, _) = $0, columns[index].isGenerated { other = index } }
-    if let other {
+    let others = columns.indices.filter { columns[$0].isGenerated && typed.reads([$0], of: id) }
+    if let other = others.last, case .function(let call) = expression, call.name == ["mysql", "expression"] {
+      try analyzer.requireLevel(FeatureLevel.mysqlTables, for: "a generated column that reads another", at: location)
+      guard !columns[...other].contains(where: { $0.name == column }) else {
+        throw SQLError(mysql: 4029, "Generated column '\(column)' can read only earlier generated columns")
+      }
+    } else if let other = others.last {
       throw analyzer.failure(
         .invalidObjectDefinition,
         "cannot use generated column \"\(columns[other].name)\" in column generation expression", at: location,
