@@ -14,6 +14,9 @@ enum DateOrTime {
     case duration
     /// Like `duration`, but a text is a date if it can be one, and digits alone are no time.
     case day
+
+    /// Whether the time of a day such as February 30 can be read.
+    fileprivate func takesAnyDay(_ rules: DateRules) -> Bool { self == .time && rules.contains(.revised) }
   }
 
   /// The hours of the years 1 to 9999.
@@ -32,7 +35,9 @@ enum DateOrTime {
       guard let time = Self.time(fields, number.microseconds) else { return nil }
       self = .time(number.isNegative ? -time : time)
     } else if kind.isNumber || kind.isTemporal {
-      guard let date = value.dateFields(context, rules) else { return nil }
+      guard let date = value.fields(context, rules), date.isPossible || preference.takesAnyDay(rules) else {
+        return nil
+      }
       self = .date(date)
     } else {
       guard let read = Self.read(value.text(context), preference, rules) else { return nil }
@@ -52,8 +57,9 @@ enum DateOrTime {
     var rest = Array(text.utf8).drop(while: isBlank)
     let isNegative = rest.first == UInt8(ascii: "-")
     if isNegative || rest.first == UInt8(ascii: "+") { rest = rest.dropFirst().drop(while: isBlank) }
-    let takesAnyDay = preference == .time && rules.contains(.revised)
-    var date: DateOrTime? { WrittenDate(text, rules).flatMap { $0.isPossible || takesAnyDay ? .date($0) : nil } }
+    var date: DateOrTime? {
+      WrittenDate(text, rules).flatMap { $0.isPossible || preference.takesAnyDay(rules) ? .date($0) : nil }
+    }
     if hasDateAndTime(rest) { return date }
     let first = rest.takeDigits()
     let mayBeDate = preference == .day || first.count >= 12 || rest.first == UInt8(ascii: "T")

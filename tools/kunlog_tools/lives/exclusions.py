@@ -179,7 +179,7 @@ def can_be_hashed(family: str) -> bool:
 
 
 def is_beyond_timestamps(value: str) -> bool:
-    """mysql.md, accepted: a timestamp before 1970 or after 2038. Lives make none."""
+    """mysql.md, dates and times: some timestamps can be before 1970 or after 2038. Lives make none."""
     return bool(re.match(r"\d{4}-", value)) and not 1970 < int(value[:4]) < 2038
 
 

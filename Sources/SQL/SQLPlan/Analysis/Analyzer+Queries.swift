@@ -223,21 +223,30 @@ extension Analyzer {
   }
 
   /// The query with its columns converted to these types.
-  func coerceColumns(_ query: Query, _ types: [SQLType], context: String) throws(SQLError) -> Query {
+  ///
+  /// - Parameter convert: takes a value and its column's index, and returns nil for the usual conversion.
+  func coerceColumns(
+    _ query: Query, _ types: [SQLType], context: String,
+    convert: (TypedExpression, Int) throws(SQLError) -> TypedExpression? = { _, _ in nil }
+  ) throws(SQLError) -> Query {
+    func coerced(_ value: TypedExpression, _ index: Int) throws(SQLError) -> TypedExpression {
+      if let converted = try convert(value, index) { return converted }
+      return try typing.coerceToCommon(value, types[index], context: context, at: -1)
+    }
     guard zip(query.columns, types).contains(where: { $0.0.type != $0.1 }) else { return query }
     var result = query
     for (index, type) in types.enumerated() { result.columns[index].type = type }
     switch query.body {
     case .select(var select) where select.distinct == .no:
       for (index, type) in types.enumerated() where select.targets[index].type != type {
-        select.targets[index] = try typing.coerceToCommon(select.targets[index], type, context: context, at: -1)
+        select.targets[index] = try coerced(select.targets[index], index)
       }
       result.body = .select(select)
       return result
     case .values(var rows) where query.orderBy.isEmpty:
       for row in rows.indices {
         for (index, type) in types.enumerated() where rows[row][index].type != type {
-          rows[row][index] = try typing.coerceToCommon(rows[row][index], type, context: context, at: -1)
+          rows[row][index] = try coerced(rows[row][index], index)
         }
       }
       result.body = .values(rows)
@@ -245,9 +254,9 @@ extension Analyzer {
     default:
       let id = rangeTable.add(query, name: "*SELECT*")
       var targets: [TypedExpression] = []
-      for (index, type) in types.enumerated() {
+      for index in types.indices {
         let column = TypedExpression.column(relation: id, index: index, query.columns[index].type)
-        targets.append(try typing.coerceToCommon(column, type, context: context, at: -1))
+        targets.append(try coerced(column, index))
       }
       return Query(
         body: .select(Select(targets: targets, from: [.relation(id)])), columns: result.columns,
@@ -353,7 +362,7 @@ extension Analyzer {
     for (index, var value) in tests.enumerated() {
       var column = query.columns[index]
       if mysql != nil {
-        let pair = try typing.comparable([value, sample(query, index)])
+        let pair = try typing.comparable([value, sample(query, index)], by: symbol)
         (value, column.type) = (pair[0], pair[1].type)
       }
       try expressions.userOperators.refuse(
@@ -369,7 +378,9 @@ extension Analyzer {
         typing.isArrayPolymorphic(candidate.types[1]) || column.type == .unsignedBigint && candidate.types[1] == .int8
       types.append(isKept ? column.type : candidate.types[1])
     }
-    let coerced = try coerceColumns(query, types, context: "subquery")
+    let coerced = try coerceColumns(query, types, context: "subquery") { column, index throws(SQLError) in
+      try typing.dateConversions.compared(column: column, as: types[index], with: tests[index], by: symbol)
+    }
     return .subquery(TypedSubquery(kind: .compare(values, operators, isAll: isAll), query: coerced))
   }
 }

@@ -52,6 +52,7 @@ struct DateCalls: AnalyzerPart {
       return typing.retyped(dateConversions.nonzero(date), type)
     case ("last_day", 1) where !a[0].kind.isTemporal && analyzer.hasRevisedDates:
       return try typing.mysqlFunction("_last_day", a)
+    case ("greatest", 2...), ("least", 2...): return try extreme(a, sign: name == "least" ? -1 : 1)
     case ("_day_second", 2):
       try requireLevel(FeatureLevel.mysqlDates, for: "CAST AS INTERVAL", at: -1)
       return try typing.mysqlFunction(name, a)
@@ -80,6 +81,20 @@ struct DateCalls: AnalyzerPart {
       to: type == .date ? type : type.with(modifier: Int32(digits)))
   }
 
+  /// GREATEST or LEAST of dates and of other values that may be no valid dates; nil for other arguments.
+  private func extreme(_ a: [TypedExpression], sign: Int) throws(SQLError) -> TypedExpression? {
+    let (temporal, others) = (a.filter(\.kind.isTemporal), a.filter { !$0.kind.isTemporal })
+    let areValid = others.allSatisfy { value in
+      value.type == .unknown
+        && value.literal.map { MySQLValue($0, .unknown).exactly(as: .timestamp, .standard) != nil } != false
+    }
+    guard temporal.contains(where: { $0.kind != .time }), !areValid, analyzer.hasRevisedDates else { return nil }
+    let type = temporal.allSatisfy { $0.kind == .date } ? .date : withFraction(.timestamp, of: a)
+    let values = a.map { $0.relations.isEmpty ? $0.marked(as: "_nonzero") ?? $0 : $0 }
+    let arguments = [.integer(sign), .integer(dateConversions.rules.rawValue)] + type.literals + values
+    return dateConversions.nonzero(try typing.mysqlFunction("_extreme_date", arguments, as: type))
+  }
+
   // MARK: Sums
 
   private func adding(_ amount: TypedExpression, _ unit: String, to start: TypedExpression, sign: TypedExpression)
@@ -90,7 +105,9 @@ struct DateCalls: AnalyzerPart {
     let a = [start, try isWhole ? typing.converted(amount, to: .int8) : amount, .text(unit), sign]
     let own = unit.hasSuffix("microsecond") ? 6 : unit == "second" ? scale(amount) ?? 6 : 0
     guard start.kind.isTemporal else {
-      return dateText(try typing.mysqlFunction("_add_to_text", a + [.integer(Int(max(own, digits([start]))))]))
+      let least = max(own, digits([start]))
+      return dateText(
+        try typing.mysqlFunction("_add_to_text", a + [.integer(Int(least))]), digits: Self.most([own, digits([start])]))
     }
     let type = start.kind == .time ? SQLType.time : .timestamp
     let sum = try typing.mysqlFunction(
@@ -103,19 +120,25 @@ struct DateCalls: AnalyzerPart {
   {
     let digits = start.kind.isTemporal || scale(start) != nil ? digits([start, amount]) : -1
     let sum = try typing.mysqlFunction("_add_time", [start, amount, .integer(sign), .integer(Int(digits))])
-    guard start.kind.isTemporal else { return dateText(sum) }
+    guard start.kind.isTemporal else { return dateText(sum, digits: digits) }
     return try typing.converted(sum, to: (start.kind == .time ? SQLType.time : .timestamp).with(modifier: digits))
   }
 
   /// Marks a text that counts as a date or time in arithmetic.
-  private func dateText(_ text: TypedExpression) -> TypedExpression {
-    typing.call("_date_text", [text], text.type, .inline("$1"))
+  private func dateText(_ text: TypedExpression, digits: Int32) -> TypedExpression {
+    let double = digits >= 0 && analyzer.hasRevisedDates ? MySQLType.double(scales: [Int(digits)]) : nil
+    return typing.call("_date_text", [typing.declaring(text, as: double)], text.type, .inline("$1"))
+  }
+
+  /// The type that such a text has in arithmetic, if its scale is fixed.
+  func doubleType(ofText value: TypedExpression) -> MySQLType? {
+    value.marked(as: "_date_text").flatMap(typing.declaredType)
   }
 
   /// The digits of such a text as a decimal; nil for other values.
   func number(ofText value: TypedExpression) throws(SQLError) -> TypedExpression? {
     guard let text = value.marked(as: "_date_text") else { return nil }
-    return try typing.mysqlFunction("_date_number", [text])
+    return try typing.mysqlFunction("_date_number", [text.marked(as: "declared") ?? text])
   }
 
   /// ROUND, TRUNCATE, FLOOR or CEILING of a time or timestamp; nil for other calls.
@@ -136,6 +159,12 @@ struct DateCalls: AnalyzerPart {
     let (digits, epoch) = (digits([source]), CivilCalendar.unixEpochMicroseconds)
     var value = try typing.converted(source, to: isTime ? .time.with(modifier: digits) : .timestamptz)
     if !isTime {
+      if case .column = source, source.type.base == .timestamptz, analyzer.hasRevisedDates {
+        // Such a column stores the zero date as the second 0.
+        let zero = TypedExpression.constant(.zero(of: .timestamptz), .timestamptz)
+        value = typing.call(
+          "zero_as_epoch", [value, zero], .int8, .inline("(CASE $1 WHEN $2 THEN -\(epoch) ELSE $1 END)"))
+      }
       value = typing.call(
         "unix_timestamp", [value], .int8, .inline("(CASE WHEN $1 >= -\(epoch) THEN $1 + \(epoch) END)"))
     }

@@ -81,7 +81,7 @@ struct DateConversions: AnalyzerPart {
   /// A comparison sees the zero or invalid date that a cast shows as NULL. An expression that may be a group's key stays as it is.
   func comparand(_ value: TypedExpression, _ missing: MissingDay) throws(SQLError) -> TypedExpression {
     guard value.relations.isEmpty || isInCondition else { return value }
-    let date = value.marked(as: "_nonzero") ?? value.marked(as: "_date_text") ?? value
+    let date = value.marked(as: "_nonzero") ?? value.marked(as: "_date_text")?.unwrapped ?? value
     guard case .call(let call) = date, call.signature.name == Self.conversion,
       let rules = call.arguments.last?.literal?.integerValue.map({ DateRules(rawValue: Int($0)) }),
       rules.intersection([.cast, .strict]) == .cast
@@ -98,6 +98,14 @@ struct DateConversions: AnalyzerPart {
       let missing = MissingDay(symbol, isLeft: place == 0)
       return try compared(comparand(value, missing), as: type, missing, rules)
     }
+  }
+
+  /// A subquery's column as the date or time that IN, ANY or ALL compares with `test`; nil for other types.
+  func compared(column: TypedExpression, as type: SQLType, with test: TypedExpression, by symbol: String)
+    throws(SQLError) -> TypedExpression?
+  {
+    guard analyzer.mysql != nil, MySQLValue.Kind(type).isTemporal, column.type.oid != type.oid else { return nil }
+    return try comparable([test, column], as: type, by: symbol)[1]
   }
 
   /// Whether this is a `timestamp` column from before feature level 25, or one of PostgreSQL's dialect.

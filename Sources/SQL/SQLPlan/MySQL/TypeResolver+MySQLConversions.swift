@@ -27,7 +27,7 @@ extension TypeResolver {
       return try converted(marked, to: target)
     }
     if kind == .double || kind == .decimal, let number = try dates.number(ofText: value) {
-      return try converted(number, to: target)
+      return declaring(try converted(number, to: target), as: target == .float8 ? dates.doubleType(ofText: value) : nil)
     }
     if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
     if kind == .text || kind == .bytes, let text = try isBit(value) ? bitBytes(value) : formatted(value) {
@@ -88,7 +88,8 @@ extension TypeResolver {
     }
     let values = arguments.compactMap { if case .constant(let value, _) = $0 { value } else { nil } }
     let readsSession =
-      name == "from_unixtime" || name.hasPrefix("convert_tz") || type.base == .timestamptz
+      name == "from_unixtime" || name.hasPrefix("_extreme_date") || name.hasPrefix("convert_tz")
+      || type.base == .timestamptz
       || arguments.first.map { $0.type.base == .timestamptz || $0.kind == .time } == true
     if values.count == arguments.count, !readsSession {
       // A value that is made to fit must warn each time.
@@ -119,6 +120,9 @@ extension TypeResolver {
     if value.kind == .decimal { return value }
     if value.type == .unsignedBigint { return try converted(value, to: .unsignedInteger) }
     if let number = try labelNumber(value) { return number }
+    if [.time, .timestamp, .timestamptz].contains(value.type), analyzer.hasRevisedDates {
+      return try converted(value, to: .numeric)
+    }
     let fraction =
       value.kind.isTemporal && analyzer.hasRevisedCalls ? SQLType.decimal([max(0, Int(value.type.modifier))]) : .numeric
     return try convertedBranch(
@@ -233,10 +237,12 @@ extension TypeResolver {
     var mayPrune = true
     if case .table(let table) = analyzer.rangeTable[relation].source { mayPrune = planner.image.isDivided(table) }
     return try values.map { value throws(SQLError) in
+      // MariaDB does not round the result of a subquery, as in `y > (SELECT avg(y) …)`.
+      let isFitted = analyzer.hasRevisedDates && !value.hasSubquery
       guard value.relations.isEmpty, !value.isNullLiteral, !value.isVolatile, !value.hasAggregate, !value.hasWindow,
-        value.kind.isNumber || value.kind == .text || value.kind.isTemporal && analyzer.hasRevisedDates
+        value.kind.isNumber || value.kind == .text || value.kind.isTemporal && isFitted
       else { return value }
-      if let literal = value.literal, !analyzer.hasRevisedDates {
+      if let literal = value.literal, !isFitted {
         let year = MySQLValue(literal, value.type).double()
         guard let whole = Int(exactly: year), (1...99).contains(whole) else { return value }
         return .integer(whole + (whole < 70 ? 2000 : 1900))
@@ -245,7 +251,7 @@ extension TypeResolver {
       if case .parameter = value, planner.session.variables == nil, mayPrune {
         throw SQLError(.featureNotSupported, "a shared plan cannot compare a parameter with a year")
       }
-      if analyzer.hasRevisedDates { return try mysqlFunction("_compared_year", [value]) }
+      if isFitted { return try mysqlFunction("_compared_year", [value]) }
       let century = call(
         "century", [try converted(value, to: .float8)], .int8,
         .inline("(CASE WHEN $1 BETWEEN 1 AND 69 THEN 2000 WHEN $1 BETWEEN 70 AND 99 THEN 1900 ELSE 0 END)"))

@@ -29,8 +29,8 @@ enum DateFunctions {
     },
   ]
 
-  private static func incorrect(_ a: MySQLArguments) -> SQLError {
-    SQLError(.invalidDatetimeFormat, "Incorrect datetime value: '\(a.value(0).text(a.context).prefix(128))'")
+  private static func incorrect(_ a: MySQLArguments, _ place: Int = 0) -> SQLError {
+    SQLError(.invalidDatetimeFormat, "Incorrect datetime value: '\(a.value(place).text(a.context).prefix(128))'")
   }
 
   /// - Parameter value: a time if the type is one, and otherwise a timestamp.
@@ -225,9 +225,21 @@ enum DateFunctions {
       let (days, rest) = abs(time).quotientAndRemainder(dividingBy: MySQLMoment.dayLength)
       return .text((time < 0 ? "-" : "") + (days > 0 ? "\(days) " : "") + MySQLTime.text(rest, digits: a.small(3)))
     },
+    // 1 for GREATEST or -1 for LEAST, the `DateRules`, the result's type, and the values. What is no date is the zero date.
+    MySQLFunction("_extreme_date", "iiii*v>m") { a throws(SQLError) in
+      let rules = DateRules(rawValue: a.small(1))
+      let dates = try stride(from: 4, to: a.count, by: 3).map { place throws(SQLError) in
+        let date = a.value(place).fields(a.context, rules)
+        if rules.contains(.strict), date?.isTruncated != false { throw incorrect(a, place) }
+        return date ?? WrittenDate(MySQLMoment(timestamp: .min), hasTime: true)
+      }.sorted { ($0.year, $0.month, $0.day, $0.time) < ($1.year, $1.month, $1.day, $1.time) }
+      guard let date = a.small(0) < 0 ? dates.first : dates.last, date.isPossible else { return .null }
+      return try stored(rules.moment(date, for: a.type(2))?.timestamp, as: a.type(2), a.context)
+    },
     // A constant beside a YEAR column: the year that the column would store for it, or else its number.
     MySQLFunction("_compared_year", "v>i") { a in
       let value = a.value(0)
+      if MySQLValue.Kind(value.type) == .time { return .integer(0) }
       if MySQLValue.Kind(value.type).isTemporal { return StoredValue(value.moment(a.context)?.year) }
       let fit = ColumnFit(MySQLType(.year), column: "", isStrict: true)
       let number = MySQLValue.integer(value.integer(a.context))

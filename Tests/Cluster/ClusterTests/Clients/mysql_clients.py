@@ -426,6 +426,24 @@ def bytewise_columns() -> None:
     ask(session, "DROP TABLE older, older_copy")
 
 
+def timestamps_in_named_zones() -> None:
+    """A new column reads local times as MariaDB does. A copy of an older one keeps its rules, and a dump loses no value."""
+    session = connect()
+    ask(session, "SET time_zone = 'Europe/Berlin', sql_mode = ''")
+    ask(session, "CREATE TABLE older (id int PRIMARY KEY, new timestamp NULL, old timestamp NULL /*!999023 UNREVISED */)")
+    ask(session, "CREATE TABLE older_copy LIKE older")
+    repeated, skipped, late = "2023-10-29 02:30:00", "2023-03-26 02:30:00", "2040-01-01 01:00:00"
+    for number, text in enumerate([repeated, skipped, late]):
+        ask(session, "INSERT INTO older_copy VALUES (%s, %s, %s)", number, text, text)
+    ask(session, "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO'")
+    ask(session, "INSERT INTO older_copy VALUES (3, %s, %s)", late, late)
+    same(ask(session, "SELECT unix_timestamp(new), unix_timestamp(old) FROM older_copy ORDER BY id"),
+         [(1698539400, 1698543000), (1679792400, 1679794200), (0, 2208988800), (2208988800, 2208988800)])
+    same(ask(session, "SELECT id FROM older_copy WHERE new = %s AND old = %s", repeated, repeated), [(0,)])
+    same(ask(session, "SELECT id FROM older_copy WHERE new <= %s", skipped), [(2,)])
+    ask(session, "DROP TABLE older, older_copy")
+
+
 def orders_in_both_dialects() -> None:
     my, pg = connect(), psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres", autocommit=True)
     first, second = uuid.UUID("90000000-0000-1000-8000-100000000000"), uuid.UUID("70000000-0000-4000-8000-300000000000")
@@ -539,7 +557,7 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              searching_partitions, bytewise_columns, orders_in_both_dialects, truncated_names, missing_parent,
+              searching_partitions, bytewise_columns, timestamps_in_named_zones, orders_in_both_dialects, truncated_names, missing_parent,
               ids_across_partitions, ranks_under_row_security, out_parameters, plans_and_status, reflection):
     check()
     print(check.__name__, flush=True)
