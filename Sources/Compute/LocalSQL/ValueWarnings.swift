@@ -6,21 +6,26 @@ package final class ValueWarnings: Sendable {
   /// As `max_error_count`.
   package static let maximumKept = 64
   private let state = Mutex((kept: [SQLError](), count: 0))
-  private let last = Mutex<SQLError?>(nil)
+  private let recent = Mutex<[SQLError]>([])
 
   package init() {}
 
   @Sendable package func add(_ warning: SQLError) {
-    exchangeLast(warning)
+    addRecent(warning)
     state.withLock {
       if $0.kept.count < Self.maximumKept { $0.kept.append(warning) }
       $0.count += 1
     }
   }
 
-  /// The latest warning, for the handlers of stored programs. It outlives `take`.
+  /// Adds a warning only for the handlers of stored programs.
+  package func addRecent(_ warning: SQLError) {
+    recent.withLock { if $0.count < Self.maximumKept { $0.append(warning) } }
+  }
+
+  /// The warnings for those handlers. They outlive `take`.
   @discardableResult
-  package func exchangeLast(_ warning: SQLError?) -> SQLError? { last.withLock { exchange(&$0, with: warning) } }
+  package func recent(clearing: Bool) -> [SQLError] { recent.withLock { clearing ? exchange(&$0, with: []) : $0 } }
 
   /// How many there are.
   package var mark: Int { state.withLock { $0.count } }
@@ -30,7 +35,7 @@ package final class ValueWarnings: Sendable {
     state.withLock {
       guard mark < $0.count else { return }
       $0 = (Array($0.kept.prefix(mark)), mark)
-      exchangeLast(nil)
+      recent(clearing: true)
     }
   }
 

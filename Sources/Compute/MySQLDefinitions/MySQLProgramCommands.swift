@@ -139,7 +139,9 @@ struct MySQLProgramCommands {
   {
     let arguments = definition.parameters.map { parameter in
       var argument = FunctionDefinition.Argument(name: parameter.name, type: parameter.type.stored.base)
-      argument.mode = parameter.mode == "in" ? .in : parameter.mode == "out" ? .out : .both
+      // In the catalog, a function's OUT parameters would be its result.
+      argument.mode =
+        parameter.mode == "in" || definition.kind == .function ? .in : parameter.mode == "out" ? .out : .both
       return argument
     }
     let result =
@@ -158,7 +160,13 @@ struct MySQLProgramCommands {
       session.image.schemas[schema]?.name ?? "", quote: "\"")
     if definition.kind == .event { function.mysqlTimeZone = backend.variables.text("time_zone") }
     let program = try function.program()
-    let writes = !program.words.isDisjoint(with: ["insert", "update", "delete", "replace", "call"])
+    guard !program.isExtended || session.image.featureLevel >= FeatureLevel.extendedPrograms else {
+      throw SQLError(
+        .featureNotSupported, "this stored program needs feature level \(FeatureLevel.extendedPrograms)",
+        hint: "Once all nodes run this version: kunlog cluster upgrade")
+    }
+    let writes =
+      definition.assignsArguments || !program.words.isDisjoint(with: ["insert", "update", "delete", "replace", "call"])
     if definition.kind == .function, definition.isDeterministic == true, !writes { function.volatility = .stable }
     if let table = try definition.trigger.map({ trigger throws(SQLError) in
       try triggerTable(trigger, of: definition.name)

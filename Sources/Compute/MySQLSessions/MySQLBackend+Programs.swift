@@ -14,6 +14,10 @@ import SessionModel
 extension MySQLBackend: ProgramHost {
   package var sessionStatus: [String: UInt64] { counters.byName }
 
+  package var conditions: [SQLError] { warnings.map(\.source) }
+
+  package func dropConditions() { (warnings, completion.warnings) = ([], 0) }
+
   package func variableRows(of view: String) -> [[String: StoredValue]] {
     variables.rows(of: view, session.conversionContext)
   }
@@ -26,7 +30,9 @@ extension MySQLBackend: ProgramHost {
     let outer = exchange(&outParameters, with: [])
     defer { outParameters = outer }
     try await interpret {
-      try $0.run(MySQLParser.parse(block: text, mode: mode, arguments: arguments, receivers: receivers))
+      try $0.run(mode: mode) { mode throws(SQLError) in
+        try MySQLParser.parse(block: text, mode: mode, arguments: arguments, receivers: receivers)
+      }
     }
     if !outParameters.isEmpty { client?.send(outParameters: outParameters, self) }
     kind = .other
@@ -45,9 +51,6 @@ extension MySQLBackend: ProgramHost {
 
   package func variable(_ name: String) -> MySQLValue? {
     switch name {
-    case "condition.number": warnings.first.map { .integer($0.error.number) } ?? .null
-    case "condition.state": .text(warnings.first?.error.sqlState)
-    case "condition.message": .text(warnings.first?.error.message)
     case "current_user()": .text(session.user + "@%")
     default: Self.value(name, variables, isInBlock: session.transaction?.isBlock == true, levels: warnings.map(\.level))
     }
@@ -66,7 +69,12 @@ extension MySQLBackend: ProgramHost {
     switch statement.content {
     case .beginArguments: try beginArguments()
     case .endArguments(let keeps): try await endArguments(keeps: keeps)
-    case .text, .planned: return try await runInContext(statement, collect: collect)
+    case .assignmentFailed: (programRows, variables.rowCount) = (programRows - 1, -1)
+    case .text, .planned:
+      do { return try await runInContext(statement, collect: collect) } catch {
+        variables.rowCount = -1
+        throw error
+      }
     }
     return 0
   }
@@ -81,12 +89,19 @@ extension MySQLBackend: ProgramHost {
     let database = statement.schema.flatMap { session.image.schemas[$0]?.name } ?? former.database
     let mode = statement.mode.union(former.mode.intersection(.foundRows))
     (variables.database, variables.mode, completion.affectedRows, completion.insertID) = (database, mode, 0, 0)
+    let (ownText, earlierWarnings) = (variables.values["@@sql_mode"], exchange(&completion.warnings, with: 0))
+    if let text = statement.modeText { variables.values["@@sql_mode"] = .text(text) }
+    let modeText = variables.text("sql_mode")
     if database != former.database { try applyVariables() }
     if let role = statement.role { try session.state.settings.enter(as: session.image.roles[role]?.name ?? "") }
     defer {
       if statement.role != nil { session.state.settings.leave() }
-      // SET sql_mode stays in force.
-      if variables.mode == mode { variables.mode = former.mode }
+      // SET sql_mode lasts until the program ends.
+      changedMode = variables.text("sql_mode") == modeText ? nil : (variables.mode, variables.text("sql_mode"))
+      variables.mode = former.mode.subtracting(.latin1Client).union(
+        variables.clientEncoding.isConverted ? .latin1Client : [])
+      variables.values["@@sql_mode"] = ownText
+      if completion.warnings == 0, !warnings.isEmpty { completion.warnings = earlierWarnings }
       (variables.database, locals, session.state.routines.statement) = (
         former.database, former.locals, former.statement
       )
@@ -95,7 +110,7 @@ extension MySQLBackend: ProgramHost {
       session.state.releaseUnusedLocks()
     }
     switch statement.content {
-    case .beginArguments, .endArguments: break
+    case .beginArguments, .endArguments, .assignmentFailed: break
     case .text(let text, let values):
       locals = values
       try await run(MySQLText(text), nil)

@@ -8,6 +8,7 @@ import MySQLValues
 import MySQLWire
 import PreparedStatements
 import SQLPlan
+import SQLRoutines
 import SQLTree
 import SQLTypes
 import SessionCore
@@ -17,6 +18,8 @@ import SessionModel
 @LoopActor
 package final class MySQLBackend {
   nonisolated static let maximumPrepared = 16_382
+  /// Each level holds a thread.
+  private static let maximumExecuteDepth = 100
 
   package let session: ComputeSession
   /// nil if it runs an event.
@@ -27,6 +30,9 @@ package final class MySQLBackend {
   var locals: [ExactText: MySQLValue] = [:]
   /// The rows that its statements have affected so far.
   var programRows = 0
+  package var changedMode: ProgramMode?
+  /// The prepared statements that are running, from the outermost; empty names for EXECUTE IMMEDIATE.
+  private var executing: [String] = []
   /// Set while the arguments of a CALL are computed.
   var openArguments: OpenStatement?
   /// What the running CALL returns to its client.
@@ -39,7 +45,7 @@ package final class MySQLBackend {
   var kind = StatementKind.unknown
   var counters = StatusCounters()
   /// For SHOW WARNINGS.
-  package var warnings: [(level: String, error: MySQLError)] = []
+  package var warnings: [(level: String, error: MySQLError, source: SQLError)] = []
   /// Texts of PREPARE, with the numbers of their parameters.
   private var prepared: [ExactText: PreparedText] = [:]
   /// What SET TRANSACTION has said.
@@ -116,10 +122,11 @@ package final class MySQLBackend {
   // MARK: Errors and warnings
 
   package func warn(_ warning: SQLError, level: String = "Note") {
-    if completion.warnings == 0 { warnings = [] }
+    // The error of GET DIAGNOSTICS joins the conditions that it has asked about.
+    if completion.warnings == 0, level != "Error" { warnings = [] }
     completion.warnings += 1
     if warnings.count < ValueWarnings.maximumKept {
-      warnings.append((level, MySQLError(warning, database: variables.database)))
+      warnings.append((level, MySQLError(warning, database: variables.database), warning))
     }
   }
 
@@ -127,8 +134,9 @@ package final class MySQLBackend {
   func warnOfChanges(by command: PreparedCommand) {
     func report(_ warning: SQLError) {
       warn(warning, level: warning.cause == .allowedTruncation ? "Note" : "Warning")
-      session.state.valueWarnings?.exchangeLast(warning)
+      session.state.valueWarnings?.addRecent(warning)
     }
+    session.state.valueWarnings?.recent(clearing: true)
     for warning in command.analyzed?.warnings ?? [] { report(warning) }
     let (kept, count) = session.state.valueWarnings?.take() ?? ([], 0)
     var skipped = 0
@@ -162,7 +170,7 @@ package final class MySQLBackend {
       error = view.failure(session.image)
     }
     let worded = MySQLError(error, database: variables.database)
-    (completion, warnings, variables.rowCount) = (Completion(), [("Error", worded)], -1)
+    (completion, warnings, variables.rowCount) = (Completion(), [("Error", worded, error)], -1)
     return worded
   }
 
@@ -223,8 +231,9 @@ package final class MySQLBackend {
       prepared[name] = nil
       try Self.checkPrepared(count: prepared.count)
       prepared[name] = try await preparedText(source)
-    case .execute(let name, let arguments): try await execute(statement: preparedText(name), arguments)
-    case .executeImmediate(let source, let arguments): try await execute(statement: preparedText(source), arguments)
+    case .execute(let name, let arguments): try await execute(statement: preparedText(name), named: name, arguments)
+    case .executeImmediate(let source, let arguments):
+      try await execute(statement: preparedText(source), named: "", arguments)
     case .deallocate(let name):
       _ = try preparedText(name)
       prepared[name] = nil
@@ -302,11 +311,20 @@ package final class MySQLBackend {
     }
   }
 
-  private func execute(statement: PreparedText, _ arguments: [MySQLStatement.Argument]) async throws(SQLError) {
+  private func execute(statement: PreparedText, named name: String, _ arguments: [MySQLStatement.Argument])
+    async throws(SQLError)
+  {
     guard arguments.count == statement.count else { throw SQLError(mysql: 1210, "Incorrect arguments to EXECUTE") }
     let text = MySQLText(statement.text, values: try await evaluate(arguments.map(\.value)))
     // A prepared statement does not see the variables of a program.
     locals = [:]
+    guard name.isEmpty || !executing.contains(name) else {
+      throw SQLError(
+        mysql: 1444, "The prepared statement contains a stored routine call that refers to that same statement")
+    }
+    guard executing.count < Self.maximumExecuteDepth else { throw Interpreter.tooDeep }
+    executing.append(name)
+    defer { executing.removeLast() }
     if statement.isProgram { return try await runProgram(text.text, text.values, receivers: arguments.map(\.variable)) }
     try await run(text, sharedPlan(text, last: nil))
   }

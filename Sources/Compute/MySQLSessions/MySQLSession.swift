@@ -165,7 +165,8 @@ package final class MySQLSession: ClientSession {
 
   package func cancelStatement() { backend?.cancel() }
   package func report(_ notice: SQLNotice) {
-    backend?.warn(notice.fields, level: notice.severity == .warning ? "Warning" : "Note")
+    backend?.warn(
+      notice.fields, level: notice.severity == .error ? "Error" : notice.severity == .warning ? "Warning" : "Note")
   }
   package func reportSetting(name: String, value: String) {}
   package func deallocatePreparedStatement(named name: String?) -> Bool { false }

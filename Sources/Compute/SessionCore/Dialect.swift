@@ -62,6 +62,11 @@ package protocol ProgramHost: AnyObject {
   func variableRows(of view: String) -> [[String: StoredValue]]
   /// The session's own counters, by the names of SHOW STATUS.
   var sessionStatus: [String: UInt64] { get }
+  /// What SHOW WARNINGS lists.
+  var conditions: [SQLError] { get }
+  func dropConditions()
+  /// The `sql_mode` that the last statement of a program has set, if any.
+  var changedMode: ProgramMode? { get }
   /// An OUT parameter for the client of a prepared CALL.
   func returnParameter(_ name: String, _ value: MySQLValue, as type: MySQLType?)
   /// - Parameter collect: takes the result of a query whose rows are not for the client, and returns their number.

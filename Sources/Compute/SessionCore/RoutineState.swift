@@ -22,6 +22,8 @@ package struct RoutineState {
   /// Counts what must not happen a second time when a statement is planned again.
   package var effects = 0
   package var lastCursor = 0
+  /// For the program whose statement is running.
+  package var outputs: [FunctionOutput] = []
   /// The rows that statements of routines have changed so far.
   package var changedRows = 0
   /// The rows that a query of a `RowwisePlan` is about.

@@ -16,13 +16,14 @@ extension MySQLParser {
     let hasDefiner = take("definer", "=")
     let definer = hasDefiner ? try userName() : nil
     let isInvoker = take("sql", "security") ? try word().lowercased() == "invoker" : nil
+    if verb == "create", peek().key == "function" { take("aggregate") }
     if let kind = MySQLProgram.Kind(rawValue: key) {
       place += 1
       return try programDefinition(verb, kind, definer: definer, orReplace: orReplace)
     }
     let modifier = take(any: "temporary", "unique", "fulltext", "online", "ignore")
     guard let noun = take(any: "table", "tables", "index", "view", "database", "schema", "user", "sequence") else {
-      let known = ["aggregate", "package", "role", "server", "spatial", "tablespace"]
+      let known = ["package", "role", "server", "spatial", "tablespace"]
       throw known.contains(key) ? unsupported("\(verb) \(key)".uppercased()) : unexpected()
     }
     let isOptional = takeCondition()

@@ -182,7 +182,7 @@ extension MySQLParser {
         FunctionCall(
           name: parts.dropLast() + [parts[parts.count - 1].lowercased()], arguments: arguments, location: start))
     }
-    if parts.count == 1, session != nil, let value = locals[parts[0].lowercased()] {
+    if !locals.isEmpty, session != nil, let value = locals[parts.joined(separator: ".").lowercased()] {
       return .call("_value", Expression(value))
     }
     if parts.count == 2, ["new", "old"].contains(parts[0].lowercased()), programScope?.definition?.trigger != nil {
@@ -298,7 +298,7 @@ extension MySQLParser {
     guard !name.hasPrefix("@@") else { return value }
     guard assignedVariables.contains(name) else {
       // An unset variable stays NULL for the whole statement.
-      if programScope == nil, session?("unset " + name)?.value == .integer(1) { return value }
+      if programScope == nil, session?("unset " + name)?.value == .integer(1) { return .call("_unset", .string(name)) }
       // The planner finds out whether a trigger or function assigns it.
       if programScope != nil, let isUnset = sessionValue("unset " + name) {
         return .call("_value", value, .string(name), isUnset)

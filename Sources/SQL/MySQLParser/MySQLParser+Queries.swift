@@ -77,7 +77,11 @@ extension MySQLParser {
   private mutating func into() throws(SQLError) {
     guard take("into") else { return }
     guard key != "outfile", key != "dumpfile" else { throw unsupported("writing a file on the server") }
-    intoVariables = try list { try $0.programScope != nil && $0.isAtName ? $0.name() : $0.variableName() }
+    intoVariables = try list { parser in
+      guard parser.programScope != nil, parser.isAtName else { return try parser.variableName() }
+      let name = try parser.name()
+      return parser.take(".") ? name + BodyParser.fieldSeparator + (try parser.name()) : name
+    }
   }
 
   private mutating func withClause() throws(SQLError) -> WithClause? {

@@ -11,7 +11,7 @@ extension MySQLParser {
       let query = try query()
       return intoVariables.isEmpty ? .planned(.select(query)) : .into(intoVariables, query)
     }
-    if ["call", "signal", "resignal", "get"].contains(key) || key == "begin" && peek().key == "not" {
+    if ["call", "signal", "resignal", "get"].contains(key) || BodyParser.beginsCompound(token, before: peek()) {
       _ = try body(of: nil)
       return .program(arguments: arguments ?? [])
     }

@@ -232,10 +232,10 @@ private struct ProgramContext {
     count += 1
     if count == 1 {
       (mayDefine, isProgram) = (
-        token.key == "create" || token.key == "alter", token.key == "begin" && next.key == "not"
+        token.key == "create" || token.key == "alter", BodyParser.beginsCompound(token, before: next)
       )
     }
-    if mayDefine, count <= 9, MySQLProgram.Kind(rawValue: token.key) != nil { isProgram = true }
+    if mayDefine, count <= 10, MySQLProgram.Kind(rawValue: token.key) != nil { isProgram = true }
     guard isProgram else { return }
     if !followsEnd, ["begin", "case", "loop"].contains(token.key) { depth += 1 }
     if token.key == "end", !["if", "while", "repeat"].contains(next.key) { depth -= 1 }

@@ -36,7 +36,7 @@ extension Call {
     return statement
   }
 
-  private func statements(_ source: Program.Source) throws(SQLError) -> [NestedStatement] {
+  func statements(_ source: Program.Source) throws(SQLError) -> [NestedStatement] {
     switch source {
     case .query(let sql):
       try readSession(for: sql)
@@ -80,7 +80,9 @@ extension Call {
     try sendHeldWrites()
     do {
       if let runs { return try ask(.runTogether(statement, runs)) }
-      return try ask(mysql.isTopLevel ? topLevel(.planned(statement)) : .run(statement))
+      let answer = try ask(mysql.isTopLevel ? topLevel(.planned(statement)) : .run(statement))
+      for output in answer.outputs { try receive(output) }
+      return answer
     } catch {
       throw routine.function.isProcedural && routine.program.mysql == nil
         ? error.within("SQL statement \"\(statement.text)\"") : error

@@ -14,7 +14,8 @@ extension Call {
     interpreter.depth += 1
     defer { interpreter.depth -= 1 }
     try host.check()
-    for step in steps {
+    for written in steps {
+      let step = mysql.changedMode == nil ? written : routine.program.steps[written.line]
       self.step = step
       if case .assign(let target, let sql) = step.action, target.field == nil, !isOpen[target.slot],
         let number = quickInteger(sql)

@@ -6,7 +6,8 @@ import SQLTypes
 
 /// One run of a routine: its variables, expressions and result.
 final class Call {
-  let routine: Routine
+  /// SET sql_mode replaces it.
+  var routine: Routine
   let interpreter: Interpreter
   let result: SQLType
   /// Differs from that of the interpreter's other calls.
@@ -217,12 +218,16 @@ final class Call {
     scope.isBound = routine.function.isBound
     scope.formerFunctionLevel = interpreter.planner.image.formerFunctionLevel(of: routine.function)
     if routine.program.mysql != nil { (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table) }
+    if routine.program.isExtended { addResolvedTypes(to: &scope) }
     return scope
   }
 
   func plan(_ sql: Program.SQL, as target: SQLType?) throws(SQLError) -> ExpressionPlan {
     if let plan = plans[sql.number] { return plan }
-    var plan = routine.plans[sql.number].first { $0.holds(for: variables, as: target, interpreter) }
+    var plan = routine.plans[sql.number].first {
+      $0.holds(for: variables, as: target, interpreter)
+        && (!routine.program.isExtended || $0.hasDeclaredTypes(of: scope([], variables)))
+    }
     if plan == nil {
       plan = try ExpressionPlan(sql.tree, scope(sql.names, variables), as: target, interpreter)
       routine.plans[sql.number] = [plan!] + routine.plans[sql.number].prefix(15)

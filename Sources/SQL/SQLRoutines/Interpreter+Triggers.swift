@@ -85,7 +85,11 @@ extension Interpreter {
       call.mysql.table = armed.relation
       if !trigger.oldTable.isEmpty { call.tables[trigger.oldTable] = (armed.relation, firing.oldRows) }
       if !trigger.newTable.isEmpty { call.tables[trigger.newTable] = (armed.relation, firing.newRows) }
-      let result = try call.run()
+      let result: Value
+      do { result = try call.run() } catch {
+        if routine.function.isMySQL, !decides { _ = try? host.ask(.countChangedRow) }
+        throw error
+      }
       guard decides else { continue }
       guard let row = armed.row(of: result) else { return nil }
       if new != nil { new = row }

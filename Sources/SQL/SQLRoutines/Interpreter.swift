@@ -62,6 +62,7 @@ package final class Interpreter {
     if function.isStrict, arguments.contains(.null) {
       return asSet ? .text(function.returnsSet ? "{}" : "{NULL}") : .null
     }
+    if routine.program.isExtended, let value = try callExtended(routine, types, arguments) { return value }
     var inputs = zip(arguments, types.dropFirst()).map { Value($0, $1) }[...]
     var outputs =
       (function.outputs.count > (function.isProcedure ? 0 : 1)
@@ -92,11 +93,11 @@ package final class Interpreter {
   }
 
   /// A statement of MySQL's client that is a program, such as CALL. Its own statements run as the client's would.
-  package func run(_ program: Program) throws(SQLError) {
+  package func run(mode: MySQLMode, _ parse: @escaping (MySQLMode) throws(SQLError) -> Program) throws(SQLError) {
     var function = FunctionDefinition.block("")
     function.traits["language"] = "mysql"
-    let call = Call(try Routine(function, program), [], result: .void, self)
-    call.mysql.isTopLevel = true
+    let call = Call(try Routine(function, parse(mode)), [], result: .void, self)
+    (call.mysql.isTopLevel, call.mysql.parse) = (true, parse)
     _ = try call.run()
   }
 
@@ -126,7 +127,7 @@ package final class Interpreter {
     if routines.count > Self.maximumKept { routines = [:] }
     let routine = if let known = routines[id], known.function == function { known } else { try Routine(function) }
     try routine.apply(planner.session.settings)
-    (routine.generation, routine.types, routines[id]) = (generation, [:], routine)
+    (routine.generation, routine.types, routine.anchors, routines[id]) = (generation, [:], [:], routine)
     return routine
   }
 

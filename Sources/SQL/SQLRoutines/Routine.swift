@@ -25,17 +25,21 @@ final class Routine {
   let fits: [ColumnFit?]
   let declaredTypes: [MySQLType?]
   private(set) var resultFit: ColumnFit?
+  let definition: MySQLProgram?
+  /// The columns behind TYPE OF, by slot; valid like `types`.
+  var anchors: [Int: [DeclaredColumn]] = [:]
 
   /// - Parameter given: for a function without a body.
   init(_ function: FunctionDefinition, _ given: Program? = nil) throws(SQLError) {
     self.function = function
     let stored = function.isMySQL && given == nil ? try MySQLParser.parse(stored: function.body) : nil
     let program = if let known = given ?? stored?.program { known } else { try function.program() }
-    self.program = program
+    (self.program, definition) = (program, stored?.definition)
     changesSession = function.isSecurityDefiner || !function.settings.isEmpty
     ignoresRowCounts = program.words.isDisjoint(with: ["found", "diagnostics"])
     fits = program.variables.map { variable in
-      variable.mysqlType.flatMap(MySQLType.init(encoded:)).map { program.fit($0, variable.name) }
+      guard case .type(let type)? = variable.declaration else { return nil }
+      return MySQLType(encoded: type).map { program.fit($0, variable.name) }
     }
     declaredTypes = program.mysql == nil ? [] : fits.map { $0?.type }
     resultFit = stored?.definition.result.map { program.fit($0, function.name + "()") }
@@ -63,6 +67,7 @@ final class ExpressionPlan {
   let target: SQLType?
   private let used: [(slot: Int, type: SQLType)]
   private let environment: [String]
+  private let declared: ([MySQLType?], [Int: [MySQLType?]])
   private var generation: Int
 
   init(_ tree: Statement, _ variables: RoutineVariables, as target: SQLType?, _ interpreter: Interpreter)
@@ -86,7 +91,13 @@ final class ExpressionPlan {
     }
     (expression, direct, self.places, self.target) = (planned, planned?.direct, places, target)
     used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }
+    declared = (variables.declaredTypes, variables.fieldTypes)
     (environment, generation) = (interpreter.environment, interpreter.generation)
+  }
+
+  /// ALTER TABLE can change the type behind TYPE OF.
+  func hasDeclaredTypes(of variables: RoutineVariables) -> Bool {
+    declared == (variables.declaredTypes, variables.fieldTypes)
   }
 
   func holds(for values: [Value], as target: SQLType?, _ interpreter: Interpreter) -> Bool {

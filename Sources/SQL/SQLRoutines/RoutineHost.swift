@@ -24,6 +24,10 @@ package enum RoutineRequest: Sendable {
   /// The answer's count is the savepoint's number.
   case setSavepoint
   case endSavepoint(Int, keeps: Bool)
+  /// The answer's count is 1 if the statement succeeds. The session's variables stay as they are.
+  case probe(NestedStatement)
+  /// Adds a row of a failing statement to `RoutineAnswer.changedRows`.
+  case countChangedRow
   /// Takes on the owner and settings of a function, until `leave`.
   case enter(FunctionDefinition)
   case leave
@@ -34,8 +38,14 @@ package enum RoutineRequest: Sendable {
   case nextRows(any PendingRows)
   /// The answer has the values of `@name`, `@@name` or `name()`.
   case variables([String])
-  /// The latest warning about a value since the last such request.
-  case takeWarning
+  /// The answer has the warnings about values since they were last cleared.
+  case valueWarnings(clears: Bool)
+  /// The answer has the conditions that SHOW WARNINGS lists.
+  case conditions
+  /// Removes those that a handler has dealt with.
+  case dropConditions
+  /// For the program whose statement has called the function.
+  case passOutput(FunctionOutput)
   case setVariable(String, MySQLValue)
   /// An OUT parameter for the client of a prepared CALL.
   case returnParameter(String, MySQLValue, MySQLType?)
@@ -100,10 +110,15 @@ package struct RoutineAnswer: Sendable {
   /// Set if a FOR loop must fetch its rows: so many at first, and so many each later time.
   package var cursor: (name: String, firstRows: Int, laterRows: Int)?
   package var count: Int
+  /// For the requests about savepoints: the rows that the session's routines have changed so far.
+  package var changedRows = 0
   /// The first key that an INSERT has generated.
   package var insertID: Int64?
   package var values: [MySQLValue] = []
-  package var warning: SQLError?
+  package var conditions: [SQLError] = []
+  package var outputs: [FunctionOutput] = []
+  /// Set if the statement has changed `sql_mode`.
+  package var changedMode: ProgramMode?
   /// Whether several runs of this write can travel together.
   package var runsTogether = false
   /// Set if a joined command has not run: see `RuleRows.misplacedRowStates`.
@@ -123,6 +138,8 @@ package struct TopLevelStatement: Sendable {
     /// The statements between these two compute the arguments of a CALL. They take effect together or not at all.
     case beginArguments
     case endArguments(keeps: Bool)
+    /// The row of the last SELECT … INTO did not fit its variables.
+    case assignmentFailed
   }
 
   package var content: Content
@@ -130,4 +147,16 @@ package struct TopLevelStatement: Sendable {
   package var role: ObjectID?
   package var schema: ObjectID?
   package var mode: MySQLMode
+  /// `@@sql_mode`; nil: the session's.
+  package var modeText: String?
+}
+
+package typealias ProgramMode = (mode: MySQLMode, text: String)
+
+/// The value of a stored function's OUT parameter.
+package struct FunctionOutput: Sendable {
+  /// The receiving variable, as an index into the caller's `RoutineVariables.places`.
+  let place: Int
+  let value: Value
+  let declared: MySQLType?
 }

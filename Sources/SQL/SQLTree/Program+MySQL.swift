@@ -1,5 +1,21 @@
 // What only MySQL's stored programs have. Their blocks, loops and choices are those of PL/pgSQL.
 extension Program {
+  /// The type of a variable. The strings are encoded `MySQLType`s.
+  package enum Declaration: Sendable {
+    case type(String)
+    case row([(name: String, type: String)])
+    /// TYPE OF a column, or ROW TYPE OF a table. The query names the columns.
+    case anchored(SelectStatement, isRow: Bool)
+    case rowOfCursor(SQL)
+
+    package var isRow: Bool {
+      switch self {
+      case .type, .anchored(_, false): false
+      default: true
+      }
+    }
+  }
+
   /// What a handler is for.
   package enum Condition: Sendable, Hashable {
     case number(Int)
@@ -32,6 +48,12 @@ extension Program {
     case open(Int, SQL)
     case fetch(Int, into: [Target])
     case close(Int)
+    /// Fetches into a row variable, or leaves the FOR loop after the last row.
+    case advance(Int, into: Int)
+    /// FETCH GROUP NEXT ROW.
+    case fetchGroupRow
+    /// Gives a variable the row type of a cursor's query.
+    case describe(Int, SQL)
     /// RESIGNAL may lack the SQLSTATE.
     case signal(state: String?, isAgain: Bool, items: [(name: String, value: SQL)])
     /// Without a number it is about the statement.

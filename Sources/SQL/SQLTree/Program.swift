@@ -35,8 +35,8 @@ package struct Program: Sendable {
     package var type: TypeName?
     /// `other%TYPE`.
     package var like: Target?
-    /// In MySQL's dialect: the encoded `MySQLType`. nil for `@name` and its kin, which belong to the session.
-    package var mysqlType: String?
+    /// In MySQL's dialect. nil for `@name` and its kin, which belong to the session.
+    package var declaration: Declaration?
     package var isConstant = false
     package var isNotNull = false
     package var initial: SQL?
@@ -130,6 +130,10 @@ package struct Program: Sendable {
   package var mysql: MySQLMode?
   /// The columns that a trigger of that dialect names behind NEW and OLD.
   package var rowColumns: [String] = []
+  /// All steps of such a program, by their `line`.
+  package var steps: [Step] = []
+  /// Whether it needs `FeatureLevel.extendedPrograms`.
+  package var isExtended = false
 
   package init() {}
 }

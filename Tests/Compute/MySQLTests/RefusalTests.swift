@@ -23,9 +23,9 @@ private let statements = """
   definition | ALTER INDEX i | ALTER INDEX is not supported
   call | SELECT f(1) WITHIN GROUP (ORDER BY a) | OVER
   inOrder | SELECT f() OVER (ROWS 1 FOLLOWING) | Unacceptable combination of window frame bound specifications
-  head | CREATE FUNCTION f(OUT a int) | an OUT parameter of a function
-  countingLoop | CREATE PROCEDURE p() FOR r IN c DO | a FOR loop over a cursor or a query
   key | CREATE TABLE t (a int) PARTITION BY KEY (a, a) | Duplicate partition field name 'a'
+  programDefinition | CREATE AGGREGATE FUNCTION f(OUT a int) RETURNS int | an OUT parameter of an aggregate
+  body | CREATE AGGREGATE FUNCTION f() RETURNS int RETURN 1 | An aggregate function needs FETCH GROUP NEXT ROW
   alteration | ALTER TABLE t colour | near 'colour
   alteration | ALTER TABLE t TRUNCATE a | near 'a
   key | CREATE TABLE t (a int) PARTITION BY chance (a) | HASH, KEY, RANGE or LIST
@@ -79,8 +79,12 @@ private let statements = """
   handler | CREATE PROCEDURE p() BEGIN DECLARE EXIT HANDLER FOR 1 BEGIN END; DECLARE EXIT HANDLER FOR 1 BEGIN END; END | Duplicate handler declared in the same block
   handler | CREATE PROCEDURE p() BEGIN DECLARE UNDO HANDLER FOR 1 BEGIN END; END | CONTINUE or EXIT
   result | CREATE PROCEDURE p() RETURN 1 | RETURN is only allowed in a FUNCTION
-  variableType | CREATE PROCEDURE p() BEGIN DECLARE r ROW (a int); END | a variable of type ROW or TYPE OF
-  cursor | CREATE PROCEDURE p() BEGIN DECLARE a int; DECLARE c CURSOR FOR SELECT 1 INTO a; END | Cursor SELECT must not have INTO
+  variableType | CREATE PROCEDURE p(r ROW (a int)) | ROW or TYPE OF in this place
+  declaration | CREATE PROCEDURE p() BEGIN DECLARE r ROW (a int, A int); END | Duplicate field name in ROW
+  declaration | CREATE PROCEDURE p() BEGIN DECLARE a TYPE OF a; END | Undeclared variable: a
+  fetch | CREATE PROCEDURE p() FETCH GROUP NEXT ROW | FETCH GROUP NEXT ROW is only allowed in an aggregate function
+  opening | CREATE PROCEDURE p() BEGIN DECLARE c CURSOR FOR SELECT 1; OPEN c(1); END | Incorrect parameter count to cursor 'c'
+  cursorQuery | CREATE PROCEDURE p() BEGIN DECLARE a int; DECLARE c CURSOR FOR SELECT 1 INTO a; END | Cursor SELECT must not have INTO
   cursor | CREATE PROCEDURE p() BEGIN DECLARE c CURSOR FOR SELECT 1; DECLARE c CURSOR FOR SELECT 1; END | Duplicate cursor: c
   step | CREATE PROCEDURE p() a: BEGIN END b | End-label without match
   step | CREATE PROCEDURE p() a: BEGIN a: BEGIN END; END | Redefining label a

@@ -24,6 +24,8 @@ struct RoutineRequests {
     try scope.check()
     if let answer = try await answerWithoutTransaction(request, scope) { return answer }
     guard let transaction = session.transaction else { throw Self.noDatabase }
+    var answer = RoutineAnswer()
+    answer.changedRows = session.state.routines.changedRows
     switch request {
     case .run(let statement):
       // A trigger of a foreign key's action sees the transaction's snapshot.
@@ -34,8 +36,18 @@ struct RoutineRequests {
       return try await transaction.reading(newest: false) { () throws(SQLError) in
         try await run(statement, together: runs, within: scope)
       }
-    case .setSavepoint:
-      return RoutineAnswer(count: Int(session.transactions.setSavepoint(in: transaction).number))
+    case .probe(let statement):
+      let start = AttemptStart(session.state)
+      do throws(SQLError) {
+        _ = try await self.answer(.run(statement))
+        answer.count = 1
+      } catch {
+        guard error.isCatchableWithinStatement else { throw error }
+      }
+      session.state.routines.changedRows = answer.changedRows
+      try await start.restore()
+    case .countChangedRow: session.state.routines.changedRows += 1
+    case .setSavepoint: answer.count = Int(session.transactions.setSavepoint(in: transaction).number)
     case .endSavepoint(let number, let keeps):
       guard let savepoint = transaction.savepoints.last(where: { $0.number == number }) else {
         if keeps { break }
@@ -52,10 +64,11 @@ struct RoutineRequests {
     case .cursorNumber:
       session.state.routines.lastCursor += 1
       return RoutineAnswer(count: session.state.routines.lastCursor)
-    case .notice, .nextRows, .variables, .takeWarning, .setVariable, .returnParameter, .checkFrozenValues, .topLevel:
+    case .notice, .nextRows, .variables, .valueWarnings, .conditions, .dropConditions, .passOutput, .setVariable,
+      .returnParameter, .checkFrozenValues, .topLevel:
       break
     }
-    return RoutineAnswer()
+    return answer
   }
 
   private static let noDatabase = SQLError(.featureNotSupported, "a function cannot use the database here")
@@ -80,7 +93,13 @@ struct RoutineRequests {
         }
         answer.values.append(value)
       }
-    case .takeWarning: answer.warning = session.state.valueWarnings?.exchangeLast(nil)
+    case .valueWarnings(let clears): answer.conditions = session.state.valueWarnings?.recent(clearing: clears) ?? []
+    case .conditions: answer.conditions = host?.conditions ?? []
+    case .dropConditions:
+      guard let warnings = session.state.valueWarnings else { break }
+      warnings.forget(after: max(0, warnings.mark - warnings.recent(clearing: true).count))
+      host?.dropConditions()
+    case .passOutput(let output): session.state.routines.outputs.append(output)
     case .returnParameter(let name, let value, let type): host?.returnParameter(name, value, as: type)
     case .setVariable(let name, let value):
       if let host { host.setVariable(name, to: value) } else { session.state.routines.variables[name] = value }
@@ -94,11 +113,13 @@ struct RoutineRequests {
         session.state.noteNewContext()
       }
       let kept = if case .planned(let planned) = statement.content { planned.keptRows } else { 0 }
+      session.state.routines.outputs = []
       let count = try await host.run(statement) { result throws(SQLError) in
         answer = try await collect(result, keeping: kept)
         return answer.rows.count
       }
       if answer.columns == nil { answer.count = count }
+      (answer.outputs, answer.changedMode) = (exchange(&session.state.routines.outputs, with: []), host.changedMode)
     default: return nil
     }
     return answer
@@ -156,8 +177,10 @@ struct RoutineRequests {
     session.transaction?.machine.expectSeveralSteps()
     (session.state.routines.isKeyAction, session.state.sequences.firstOfStatement) = (false, nil)
     let given = session.state.sequences.givenInStatement
+    session.state.routines.outputs = []
     defer {
       scope.finish()
+      session.state.routines.outputs = outer.outputs
       if !parent.cancellation.isOver { session.state.scope = parent }
       (session.state.routines.isKeyAction, session.state.sequences.givenInStatement) = (outer.isKeyAction, given)
       (session.state.routines.statement, session.state.routines.depth, session.state.routines.mayCommit) = (
@@ -203,7 +226,7 @@ struct RoutineRequests {
       } else {
         answer = try await collect(
           session.run(command, tree, statement.values, scope, endsTransaction: false), keeping: statement.keptRows)
-        answer.runsTogether = writes != nil
+        (answer.runsTogether, answer.outputs) = (writes != nil, session.state.routines.outputs)
       }
       return answer
     } catch { throw scope.reason(for: error) }

@@ -12,15 +12,9 @@ extension BodyParser {
     }
     switch parser.take(any: "call", "open", "fetch", "close", "signal", "resignal", "get") {
     case "call": return .mysql(try procedureCall())
-    case "open":
-      let cursor = try declaredCursor()
-      return .mysql(.open(cursor.slot, cursor.query))
+    case "open": return sequence(try opening(declaredCursor()))
     case "close": return .mysql(.close(try declaredCursor().slot))
-    case "fetch":
-      if !parser.take("next", "from") { parser.take("from") }
-      let slot = try declaredCursor().slot
-      try parser.expect("into")
-      return .mysql(.fetch(slot, into: try list { try variableTarget() }))
+    case "fetch": return .mysql(try fetch())
     case "signal", "resignal": return .mysql(try signal(isAgain: parser.peek(-1).key == "resignal"))
     case "get": return .mysql(try diagnostics())
     default: return .mysql(try sqlStatement())
@@ -85,15 +79,21 @@ extension BodyParser {
   /// Whether a variable of the program or of the user follows, or a column of the trigger's row.
   private var isAtVariable: Bool {
     if parser.token.kind == .variable { return !parser.token.text.hasPrefix("@@") }
-    let name = parser.token.kind == .quotedName ? parser.token.text.lowercased() : key
-    return parser.peek().key == "."
-      ? scope.definition?.trigger != nil && ["new", "old"].contains(name) : scope.variable(name) != nil
+    guard parser.peek().key == "." else { return scope.variable(nextName) != nil }
+    return scope.declaration(of: nextName)?.isRow
+      ?? (scope.definition?.trigger != nil && ["new", "old"].contains(nextName))
   }
 
-  private func variableTarget() throws(SQLError) -> Program.Target {
+  /// In lower case.
+  var nextName: String { parser.token.kind == .quotedName ? parser.token.text.lowercased() : key }
+
+  func variableTarget() throws(SQLError) -> Program.Target {
     guard parser.token.kind != .variable else { return try target(named: parser.variableName()) }
     let name = try parser.name()
     guard parser.take(".") else { return try target(named: name) }
+    if scope.declaration(of: name)?.isRow == true {
+      return try target(named: name + Self.fieldSeparator + parser.name())
+    }
     let isNew = name.lowercased() == "new"
     guard scope.variable(name) != nil else {
       throw SQLError(
@@ -110,18 +110,13 @@ extension BodyParser {
 
   private func target(named name: String) throws(SQLError) -> Program.Target {
     if name.hasPrefix("@"), !name.hasPrefix("@@") { return Program.Target(scope.sessionSlot(name)) }
-    guard let slot = scope.variable(name), scope.program.variables[slot].mysqlType != nil else {
-      throw SQLError(mysql: 1327, "Undeclared variable: \(name)")
+    let parts = name.split(separator: Character(Self.fieldSeparator), omittingEmptySubsequences: false).map(String.init)
+    guard let slot = scope.variable(parts[0]), let type = scope.declaration(of: parts[0]),
+      type.isRow || parts.count == 1
+    else {
+      throw SQLError(mysql: 1327, "Undeclared variable: \(parts[0])")
     }
-    return Program.Target(slot)
-  }
-
-  private func declaredCursor() throws(SQLError) -> (name: String, slot: Int, query: Program.SQL) {
-    let name = try parser.name().lowercased()
-    guard let cursor = scope.declared.cursors.last(where: { $0.name == name }) else {
-      throw SQLError(mysql: 1324, "Undefined CURSOR: \(name)")
-    }
-    return cursor
+    return Program.Target(slot, field: parts.dropFirst().first)
   }
 
   private func procedureCall() throws(SQLError) -> Program.MySQLAction {
@@ -146,8 +141,13 @@ extension BodyParser {
   private static let conditionItems = [
     "message_text", "mysql_errno", "class_origin", "subclass_origin", "constraint_catalog", "constraint_schema",
     "constraint_name",
-    "catalog_name", "schema_name", "table_name", "column_name", "cursor_name",
+    "catalog_name", "schema_name", "table_name", "column_name", "cursor_name", "row_number",
   ]
+
+  private func item() throws(SQLError) -> String {
+    if key == "row_number" { scope.program.isExtended = true }
+    return try parser.word().lowercased()
+  }
 
   private func signal(isAgain: Bool) throws(SQLError) -> Program.MySQLAction {
     var state: String?
@@ -164,7 +164,7 @@ extension BodyParser {
         guard Self.conditionItems.contains(key) else {
           throw parser.unexpected("MESSAGE_TEXT or another item of a condition")
         }
-        let name = try parser.word().lowercased()
+        let name = try item()
         try parser.expect("=")
         return (name, try sqlExpression())
       }
@@ -182,7 +182,7 @@ extension BodyParser {
         let target = try variableTarget()
         try parser.expect("=")
         guard known.contains(key) else { throw parser.unexpected(known[0].uppercased() + " or another item") }
-        return (target, try parser.word().lowercased())
+        return (target, try item())
       })
   }
 }

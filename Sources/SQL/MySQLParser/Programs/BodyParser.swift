@@ -7,6 +7,18 @@ final class BodyParser {
 
   fileprivate init(_ parser: MySQLParser) { self.parser = parser }
 
+  /// Stands between a row variable and its field in the names of SELECT … INTO.
+  static let fieldSeparator = "\0"
+
+  /// Whether a client's statement that begins with these tokens contains other statements.
+  static func beginsCompound(_ first: Token, before next: Token) -> Bool {
+    switch first.key {
+    case "begin": next.key == "not"
+    case "if", "case", "loop", "while", "repeat", "for": true
+    default: false
+    }
+  }
+
   var key: String { parser.key }
   var location: SourceLocation { parser.location }
   var mode: MySQLMode { parser.mode }
@@ -51,10 +63,17 @@ final class BodyParser {
     guard definition?.kind != .function || scope.hasReturn else {
       throw SQLError(mysql: 1320, "No RETURN found in FUNCTION \(definition?.name.name ?? "")")
     }
+    guard definition?.isAggregate != true || scope.fetchesGroupRows else {
+      throw SQLError(mysql: 4106, "An aggregate function needs FETCH GROUP NEXT ROW")
+    }
     return (scope.program, parser.lexer.text(parser.tokens[start].start..<parser.peek(-1).end))
   }
 
-  func step(_ name: String, _ action: Program.Action) -> Program.Step { Program.Step(line: 0, name, action) }
+  func step(_ name: String, _ action: Program.Action) -> Program.Step {
+    let step = Program.Step(line: scope.program.steps.count, name, action)
+    scope.program.steps.append(step)
+    return step
+  }
 
   private func step() throws(SQLError) -> Program.Step {
     let outer = (parser.depth, scope.declared)
@@ -77,7 +96,7 @@ final class BodyParser {
       switch word {
       case "begin": try block(label)
       case "loop", "while", "repeat": try loop(word ?? "", label)
-      case "for": try countingLoop(label)
+      case "for": try isAtRange ? countingLoop(label) : cursorLoop(label)
       case "if", "case": try choice(word ?? "")
       case "leave", "iterate": try jump(continues: word == "iterate")
       case "return": try result()
@@ -90,7 +109,7 @@ final class BodyParser {
   }
 
   /// Statements with their semicolons, up to one of the words.
-  private func steps(until ends: String...) throws(SQLError) -> [Program.Step] {
+  func steps(until ends: String...) throws(SQLError) -> [Program.Step] {
     var all: [Program.Step] = []
     while !ends.contains(key) {
       all.append(try step())
@@ -131,15 +150,20 @@ final class BodyParser {
     return .loop(label: label, .while(test), body)
   }
 
+  private var isAtRange: Bool {
+    parser.tokens[parser.place...].prefix { $0.key != ";" }.dropFirst(3).first { ["..", "do"].contains($0.key) }?.key
+      == ".."
+  }
+
   /// `FOR i IN 1..n DO`. The counter advances at the top, where ITERATE continues.
   private func countingLoop(_ label: String?) throws(SQLError) -> Program.Action {
     let (counter, end) = (try parser.name().lowercased(), "end \(location)")
     try parser.expect("in")
     let (isReversed, low) = (parser.take("reverse"), try sqlExpression())
-    guard parser.take("..") else { throw parser.unsupported("a FOR loop over a cursor or a query") }
+    try parser.expect("..")
     let high = try sqlExpression()
     try parser.expect("do")
-    let slots = [counter, end].map { Program.Target(scope.declare($0, MySQLType(.bigint))) }
+    let slots = [counter, end].map { Program.Target(scope.declare($0, .type(MySQLType(.bigint).encoded))) }
     func compute(_ text: String) throws(SQLError) -> Program.SQL {
       var parser = try MySQLParser(text, mode: mode)
       return scope.takeSQL(text, .select(SelectStatement([try parser.expression()], mode: mode.union(.assigns))))
@@ -240,32 +264,44 @@ final class BodyParser {
 
   /// Returns what gives them their first values.
   private func variables(besides outer: Int) throws(SQLError) -> [Program.Step] {
-    let (names, type) = (try list { try parser.name() }, try parser.variableType())
-    let initial =
-      parser.take("default")
-      ? try sqlExpression() : scope.takeSQL("NULL", .select(SelectStatement([.null], mode: mode)))
-    return try names.map { name throws(SQLError) in
+    let (names, type) = (try list { try parser.name() }, try declaration())
+    func value(_ text: String, _ expression: Expression) -> Program.SQL {
+      scope.takeSQL(text, .select(SelectStatement([expression], mode: mode)))
+    }
+    var initial = parser.take("default") ? try sqlExpression() : value("NULL", .null)
+    var steps: [Program.Step] = []
+    for name in names {
       guard !scope.declared.variables[outer...].contains(where: { $0.name == name.lowercased() }) else {
         throw SQLError(mysql: 1331, "Duplicate variable: \(name)")
       }
       let slot = scope.declare(name, type)
-      return step("declare", .mysql(.set(.init(slot), initial)))
+      if case .rowOfCursor(let query) = type { steps.append(step("declare", .mysql(.describe(slot, query)))) }
+      steps.append(step("declare", .mysql(.set(.init(slot), initial))))
+      // The default is computed once.
+      initial = value(MySQLQuoting.name(name), .column([name], isStar: false, location: -1))
     }
+    return steps
   }
 
-  private func cursor(besides outer: Int) throws(SQLError) {
-    let name = try parser.name().lowercased()
-    guard !scope.declared.cursors[outer...].contains(where: { $0.name == name }) else {
-      throw SQLError(mysql: 1333, "Duplicate cursor: \(name)")
+  func declaration() throws(SQLError) -> Program.Declaration {
+    guard key == "row" || parser.peek().key == "of" else { return .type(try parser.variableType().encoded) }
+    scope.program.isExtended = true
+    if parser.take("row", "type", "of") {
+      return isAtCursor
+        ? .rowOfCursor(try declaredCursor().query) : .anchored(try parser.anchor(isRow: true), isRow: true)
     }
-    try parser.expect("cursor", "for")
-    let start = beginSQL()
-    let select = try parser.query()
-    guard exchange(&parser.intoVariables, with: []).isEmpty else {
-      throw SQLError(mysql: 1323, "Cursor SELECT must not have INTO")
+    if parser.take("row") {
+      let fields = try parser.enclosed { (name: try $0.name(), type: try $0.variableType().encoded) }
+      guard Set(texts: fields.map { $0.name.lowercased() }).count == fields.count else {
+        throw SQLError(mysql: 1060, "Duplicate field name in ROW")
+      }
+      return .row(fields)
     }
-    let (query, slot) = (sql(from: start, .select(select)), scope.slot(name))
-    scope.declared.cursors.append((name, slot, query))
+    try parser.expect("type", "of")
+    if parser.peek().key == "." { return .anchored(try parser.anchor(), isRow: false) }
+    let name = try parser.name()
+    guard let type = scope.declaration(of: name) else { throw SQLError(mysql: 1327, "Undeclared variable: \(name)") }
+    return type
   }
 
   private func handler(exiting label: String, besides others: [Program.Handler]) throws(SQLError)

@@ -4,8 +4,13 @@ import SQLTree
 // CREATE, ALTER and DROP of stored programs, up to their bodies.
 extension MySQLParser {
   /// Reads `MySQLProgram.stored`.
-  package static func parse(stored text: String) throws(SQLError) -> (definition: MySQLProgram, program: Program) {
+  ///
+  /// - Parameter mode: replaces the stored mode.
+  package static func parse(stored text: String, mode: MySQLMode? = nil) throws(SQLError) -> (
+    definition: MySQLProgram, program: Program
+  ) {
     var (parser, definition) = try head(stored: text)
+    parser.mode = mode ?? parser.mode
     let (program, body) = try parser.body(of: definition)
     definition.body = body
     try parser.expectEnd()
@@ -22,11 +27,13 @@ extension MySQLParser {
       text.hasPrefix("/*mysql ") ? text.dropFirst(2).prefix { $0 != "*" }.split(separator: " " as Character) : []
     let mode = MySQLMode(rawValue: words.count > 1 ? UInt32(words[1]) ?? 0 : 0)
     var parser = try MySQLParser(text, mode: mode)
+    let isAggregate = parser.take("aggregate")
     guard let kind = MySQLProgram.Kind(rawValue: parser.key) else {
       throw parser.unexpected("FUNCTION, PROCEDURE, TRIGGER or EVENT")
     }
     parser.place += 1
     var definition = try parser.head(kind, definer: nil, isNew: false)
+    definition.isAggregate = isAggregate
     definition.modeText = words.count > 2 ? String(words[2]) : ""
     return (parser, definition)
   }
@@ -51,11 +58,14 @@ extension MySQLParser {
     throws(SQLError)
     -> MySQLDefinition
   {
-    let isOptional = takeCondition()
+    let (isAggregate, isOptional) = (peek(-2).key == "aggregate", takeCondition())
     switch verb {
     case "create":
-      return .createProgram(
-        try program(kind, definer: definer), orReplace: orReplace, ifNotExists: isOptional)
+      var definition = try head(kind, definer: definer, isNew: true)
+      definition.isAggregate = isAggregate
+      if isAggregate, definition.assignsArguments { throw unsupported("an OUT parameter of an aggregate") }
+      definition.body = try body(of: definition).text
+      return .createProgram(definition, orReplace: orReplace, ifNotExists: isOptional)
     case "drop": return .dropProgram(kind, try relation(), ifExists: isOptional)
     case "alter" where kind != .trigger:
       var change = MySQLProgram(kind: kind, name: try relation(), definer: definer, mode: mode)
@@ -66,12 +76,6 @@ extension MySQLParser {
     }
   }
 
-  private mutating func program(_ kind: MySQLProgram.Kind, definer: String?) throws(SQLError) -> MySQLProgram {
-    var definition = try head(kind, definer: definer, isNew: true)
-    definition.body = try body(of: definition).text
-    return definition
-  }
-
   private mutating func head(_ kind: MySQLProgram.Kind, definer: String?, isNew: Bool) throws(SQLError) -> MySQLProgram
   {
     var definition = MySQLProgram(kind: kind, name: try relation(isNew: isNew), definer: definer, mode: mode)
@@ -80,8 +84,10 @@ extension MySQLParser {
       let start = token.end
       definition.parameters = try enclosed(mayBeEmpty: true) { parser in
         let mode = parser.take(any: "in", "out", "inout") ?? "in"
-        guard kind == .procedure || mode == "in" else { throw parser.unsupported("an OUT parameter of a function") }
-        return .init(name: try parser.name(), mode: mode, type: try parser.variableType())
+        let name = try parser.name()
+        guard parser.take("type", "of") else { return .init(name: name, mode: mode, type: try parser.variableType()) }
+        return .init(
+          name: name, mode: mode, type: MySQLType(.longtext).completed(.standard), anchor: try parser.anchor())
       }
       definition.parameterText = lexer.text(start..<peek(-1).start)
       if kind == .function {
@@ -109,8 +115,16 @@ extension MySQLParser {
   }
 
   mutating func variableType() throws(SQLError) -> MySQLType {
-    guard key != "row", peek().key != "of" else { throw unsupported("a variable of type ROW or TYPE OF") }
+    guard key != "row", peek().key != "of" else { throw unsupported("ROW or TYPE OF in this place") }
     return try type(isOfColumn: true).completed(.standard)
+  }
+
+  /// A query of the column behind TYPE OF, or of the table behind ROW TYPE OF.
+  mutating func anchor(isRow: Bool = false) throws(SQLError) -> SelectStatement {
+    let table = isRow || peek(3).key == "." ? try relation() : RelationName(name: try name())
+    if !isRow { try expect(".") }
+    let columns = Expression.column(isRow ? [] : [try name()], isStar: isRow, location: -1)
+    return SelectStatement([columns], from: [.table(table, alias: nil)], mode: mode)
   }
 
   private mutating func characteristics(_ definition: inout MySQLProgram) throws(SQLError) {

@@ -12,6 +12,8 @@ package struct MySQLProgram: Sendable, Hashable {
     /// `in`, `out` or `inout`.
     package var mode: String
     package var type: MySQLType
+    /// For TYPE OF: a query of the column. `type` is only a placeholder then.
+    package var anchor: SelectStatement?
   }
 
   package struct Trigger: Sendable, Hashable {
@@ -42,6 +44,7 @@ package struct MySQLProgram: Sendable, Hashable {
   /// As they were written.
   package var parameterText = ""
   package var result: MySQLType?
+  package var isAggregate = false
   package var trigger: Trigger?
   package var mode: MySQLMode = []
   /// `sql_mode`.
@@ -68,6 +71,9 @@ package struct MySQLProgram: Sendable, Hashable {
     return CharacterLength.name(prefix + ByteaText.hexadecimal(Digest.md5(Array(whole.utf8))))
   }
 
+  /// Whether a function has OUT or INOUT parameters.
+  package var assignsArguments: Bool { kind == .function && parameters.contains { $0.mode != "in" } }
+
   package var functionName: String { Self.functionName(kind, name.name) }
 
   /// With what ALTER has named.
@@ -82,10 +88,11 @@ package struct MySQLProgram: Sendable, Hashable {
     return new
   }
 
-  /// From the word FUNCTION on, as SHOW CREATE prints it.
+  /// From the word FUNCTION or AGGREGATE on, as SHOW CREATE prints it.
   package var text: String {
     let quote: Unicode.Scalar = mode.contains(.ansiQuotes) ? "\"" : "`"
-    let head = "\(kind.rawValue.uppercased()) \(MySQLQuoting.name(name.name, quote: quote))"
+    let head =
+      (isAggregate ? "AGGREGATE " : "") + "\(kind.rawValue.uppercased()) \(MySQLQuoting.name(name.name, quote: quote))"
     let remark = comment.flatMap {
       $0.isEmpty
         ? nil : "COMMENT " + (mode.contains(.noBackslashEscapes) ? $0.quoted(with: "'") : MySQLQuoting.text($0))

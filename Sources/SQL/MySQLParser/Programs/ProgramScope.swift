@@ -3,10 +3,12 @@ import SQLTree
 
 /// What the parser knows within the body of a stored program.
 struct ProgramScope {
+  typealias Cursor = (name: String, slot: Int, query: Program.SQL, parameters: [Int])
+
   /// What a block declares; the innermost come last.
   struct Declarations {
     var variables: [Program.Name] = []
-    var cursors: [(name: String, slot: Int, query: Program.SQL)] = []
+    var cursors: [Cursor] = []
     var conditions: [(name: String, value: Program.Condition)] = []
     var labels: [(name: String, isLoop: Bool)] = []
   }
@@ -21,6 +23,7 @@ struct ProgramScope {
   var program = Program()
   var declared = Declarations()
   var hasReturn = false
+  var fetchesGroupRows = false
   /// The values of the session that the SQL has named since `takeSQL`.
   private var read: [Program.Name] = []
 
@@ -28,7 +31,10 @@ struct ProgramScope {
     self.definition = definition
     program.mysql = mode
     program.conflict = .variable
-    for parameter in definition?.parameters ?? [] { declare(parameter.name, parameter.type) }
+    for parameter in definition?.parameters ?? [] {
+      declare(parameter.name, parameter.anchor.map { .anchored($0, isRow: false) } ?? .type(parameter.type.encoded))
+      if definition?.kind == .function, parameter.mode != "in" { program.isExtended = true }
+    }
     if let trigger = definition?.trigger {
       program.variables = ["new", "old"].map { Program.Variable($0) }
       declared.variables = [Program.Name("new", slot: 0), Program.Name("old", slot: 1)].filter {
@@ -40,24 +46,31 @@ struct ProgramScope {
   /// Whether it runs within another statement, so that it cannot commit or send rows.
   var isNested: Bool { definition?.kind == .function || definition?.kind == .trigger }
 
-  mutating func slot(_ name: String, _ type: MySQLType? = nil) -> Int {
+  mutating func slot(_ name: String, _ type: Program.Declaration? = nil) -> Int {
     var variable = Program.Variable(name)
-    variable.mysqlType = type?.encoded
+    variable.declaration = type
     program.variables.append(variable)
     return program.variables.count - 1
   }
 
   @discardableResult
-  mutating func declare(_ name: String, _ type: MySQLType) -> Int {
+  mutating func declare(_ name: String, _ type: Program.Declaration) -> Int {
+    if case .type = type {} else { program.isExtended = true }
     declared.variables.append(Program.Name(name.lowercased(), slot: slot(name, type)))
     return program.variables.count - 1
   }
 
   func variable(_ name: String) -> Int? { declared.variables.last { $0.name == name.lowercased() }?.slot }
 
+  func declaration(of name: String) -> Program.Declaration? {
+    variable(name).flatMap { program.variables[$0].declaration }
+  }
+
+  func cursor(_ name: String) -> Cursor? { declared.cursors.last { $0.name == name.lowercased() } }
+
   /// The variable that stands for `@name`, `@@name` or `name()`.
   mutating func sessionSlot(_ name: String) -> Int {
-    program.variables.firstIndex { $0.name == name && $0.mysqlType == nil } ?? slot(name)
+    program.variables.firstIndex { $0.name == name && $0.declaration == nil } ?? slot(name)
   }
 
   /// nil if the session has no such value.

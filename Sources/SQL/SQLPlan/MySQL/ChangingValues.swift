@@ -8,11 +8,16 @@ struct VariableUses {
   var assigned: Set<String> = []
   /// Those in SET or ON DUPLICATE KEY UPDATE.
   var inUpdate: Set<String> = []
+  /// The arguments for OUT parameters of functions.
+  var passed: Set<String> = []
+  /// The same for a program's variables, with the place of each argument in the text.
+  var passedLocals: [TypedExpression: SourceLocation] = [:]
 
   /// Those that it only reads, and that these routines may assign.
   func changed(by routines: @autoclosure () -> Set<ObjectID>, in image: Image) -> Set<String> {
     read.isEmpty
-      ? [] : read.subtracting(assigned).intersection(ProgramReach(of: routines(), in: image).assignedVariables)
+      ? []
+      : read.subtracting(assigned).intersection(ProgramReach(of: routines(), in: image).assignedVariables.union(passed))
   }
 }
 
@@ -41,7 +46,7 @@ extension ChangingValues {
     let written = writesInTurn ? analyzed.writes.map(\.table) : []
     let triggers = ProgramReach(of: image.triggerFunctions(of: written), in: image)
     let calls = ProgramReach(of: called, in: image)
-    let assigned = triggers.assignedVariables.union(calls.assignedVariables)
+    let assigned = triggers.assignedVariables.union(calls.assignedVariables).union(uses.passed)
     let changed = triggers.writtenTables.union(calls.writtenTables)
     let columns = Self.changedColumns(of: statement, written, in: image)
     variables = uses.read.intersection(assigned)

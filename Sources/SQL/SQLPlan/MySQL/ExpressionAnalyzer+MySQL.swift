@@ -88,6 +88,7 @@ extension ExpressionAnalyzer {
       let value = try analyze(other, scope)
       return name == "_value" && call.arguments.count > 1 ? typing.userVariable(value) : value
     }
+    if name == StoredFunctions.groupRow { return try StoredFunctions(analyzer: analyzer).groupRow(call, scope) }
     let arguments = try all(call.arguments, scope)
     if let value = try RevisedCalls(analyzer)?.call(name, arguments) { return value }
     if let value = try typing.numberCall(name, arguments) { return value }
@@ -103,41 +104,8 @@ extension ExpressionAnalyzer {
 
   /// A call of a function that users have defined, in either dialect; nil if there is none.
   private func storedFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
-    guard var function = routines(named: call.name, asOverloads: false).first(where: { $0.isMySQL && !$0.isProcedure })
-    else {
-      return try routine(call, scope).map { routine throws(SQLError) in try value(of: routine, at: call.location) }
-    }
-    guard call.arguments.count == function.arguments.count else {
-      throw SQLError(
-        mysql: 1318,
-        "Incorrect number of arguments for FUNCTION \(function.name); expected \(function.arguments.count), got \(call.arguments.count)"
-      )
-    }
-    guard ![.check, .defaultValue, .generation].contains(analyzer.clause) else {
-      throw SQLError(
-        mysql: 1901,
-        "Function or expression '\(function.name)()' cannot be used in a default, check or generated column")
-    }
-    noteCall(of: function, at: call.location)
-    let head = try MySQLParser.parseHead(stored: function.body)
-    // The function makes its arguments fit.
-    var arguments = try all(call.arguments, scope).map(typing.resolveUnknown)
-    for (place, parameter) in zip(arguments.indices, head.parameters) {
-      arguments[place] = try typing.unrounded(typing.copied(arguments[place], to: parameter.type))
-    }
-    if analyzer.changing.functions.contains(function.id), analyzer.seesChangingValues {
-      function.volatility = .volatile
-    }
-    let result = resolved(function.result ?? .void)
-    let collation = planner.image.available(head.result?.collation?.order ?? .general)
-    let typed = RoutineCall(
-      function: function, arguments: arguments, places: [],
-      result: result.category == .string ? result.with(collation: collation) : result)
-    if result == .uuid, analyzer.hasMySQLOrders {
-      return try uuids.converted(value(of: typed, at: call.location), to: .mysqlUUID)
-    }
-    return typing.declaring(
-      try value(of: typed, at: call.location), as: head.result?.stored.oid == result.oid ? head.result : nil)
+    if let value = try StoredFunctions(analyzer: analyzer).value(of: call, scope) { return value }
+    return try routine(call, scope).map { routine throws(SQLError) in try value(of: routine, at: call.location) }
   }
 }
 

@@ -227,6 +227,7 @@ extension RoutineVariables {
   fileprivate func declaredType(ofParameter number: Int, _ image: Image) -> MySQLType? {
     guard let (slot, field) = places.dropFirst(number - 1).first else { return nil }
     guard let field else { return slot < declaredTypes.count ? declaredTypes[slot] : nil }
+    if let types = fieldTypes[slot] { return types[field] }
     return rowTable.flatMap { image.tables[$0] }.flatMap { MySQLTable($0, image).declared(field) }
   }
 }

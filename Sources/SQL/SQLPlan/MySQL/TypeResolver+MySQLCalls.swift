@@ -14,6 +14,7 @@ extension TypeResolver {
     func number(_ value: Int) -> Expression { .constant(.integer(Int64(value)), location: -1) }
     switch (call.name[0], a.count) {
     case ("_value", 1): return a[0]
+    case ("_unset", 1): return .constant(.null, location: -1)
     case ("_value", 2...3):
       guard case .constant(.string(let name), _) = a[1] else { return nil }
       analyzer.noteVariable(name, isAssigned: false)

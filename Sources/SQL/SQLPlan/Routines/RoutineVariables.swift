@@ -22,6 +22,8 @@ package struct RoutineVariables: Sendable, Hashable {
   /// In MySQL's dialect: the declared types by slot, and the table of a trigger's NEW and OLD.
   package var declaredTypes: [MySQLType?] = []
   package var rowTable: ObjectID?
+  /// The declared types of the fields of its row variables, by slot.
+  package var fieldTypes: [Int: [MySQLType?]] = [:]
 
   package init(
     _ names: [Program.Name], _ types: [SQLType], conflict: Program.Conflict = .column, tables: [String: ObjectID] = [:]
@@ -34,6 +36,7 @@ package struct RoutineVariables: Sendable, Hashable {
       right.names, right.conflict, right.tables, right.ruleOwner, right.isBound
     )
       && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
+      && left.fieldTypes == right.fieldTypes
       && left.formerFunctionLevel == right.formerFunctionLevel
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
   }
@@ -62,7 +65,9 @@ extension ExpressionAnalyzer {
   /// The variable, or the field of one, that a name means; nil if none.
   func variable(_ name: QualifiedName) throws(SQLError) -> TypedExpression? {
     guard let (slot, rest) = slot(name), rest.count <= 1 else { return nil }
-    guard let field = rest.first else { return value(slot) }
+    guard let field = rest.first else {
+      return analyzer.variables?.fieldTypes[slot].map { .row($0.indices.map { value(slot, field: $0) }) } ?? value(slot)
+    }
     guard let fields = try fields(ofVariable: Array(name.dropLast())) else { return nil }
     guard let place = fields.firstIndex(where: { isSameName($0.name, field) }) else {
       throw failure(.undefinedColumn, "record \"\(name[name.count - 2])\" has no field \"\(field)\"").about(field)
@@ -125,6 +130,7 @@ extension ExpressionAnalyzer {
   /// A name that may be a column's or a variable's.
   func column(_ name: QualifiedName, _ scope: Scope, at location: SourceLocation) throws(SQLError) -> Scope.Column {
     guard slot(name) != nil else { return try tableColumn(name, scope, at: location) }
+    try StoredFunctions(analyzer: analyzer).checkRead(of: name, at: location)
     guard let own = try? tableColumn(name, scope, at: location) else {
       guard let value = try variable(name) else { return try tableColumn(name, scope, at: location) }
       return Scope.Column(name: name[name.count - 1], expression: value)

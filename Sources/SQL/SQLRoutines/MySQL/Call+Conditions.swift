@@ -5,84 +5,56 @@ import SQLTree
 extension Call {
   /// Runs a statement whose error a handler may catch. The error undoes only that statement.
   func runGuarded(_ action: Program.Action) throws(SQLError) -> Jump? {
-    var savepoint = !mysql.isTopLevel && mayWrite(action) ? try ask(.setSavepoint).count : nil
+    var savepoint = !mysql.isTopLevel && mayWrite(action) ? try setSavepoint() : nil
     let watchesWarnings = mayHandleWarning(of: action)
-    if watchesWarnings { try ask(.takeWarning) }
+    if watchesWarnings { try ask(.valueWarnings(clears: true)) }
     let jump: Jump?
     do {
       jump = try insertRowByRow(action, &savepoint) ? nil : run(action)
-      if let savepoint { try ask(.endSavepoint(savepoint, keeps: true)) }
+      if let savepoint { try ask(.endSavepoint(savepoint.number, keeps: true)) }
     } catch {
       guard !mysql.isFailing, canHandle(error) else { throw error }
-      if let savepoint { try ask(.endSavepoint(savepoint, keeps: false)) }
+      if let savepoint { try undo(action, to: savepoint, after: error) }
+      if case .mysql(.run) = action { rowCount = -1 }
       if let (level, handler) = handler(for: error, isWarning: false) { return try run(handler, at: level, for: error) }
       mysql.isFailing = true
       throw error
     }
-    guard watchesWarnings, jump == nil, let warning = try ask(.takeWarning).warning,
-      let (level, handler) = handler(for: warning, isWarning: true)
-    else { return jump }
-    return try run(handler, at: level, for: warning)
+    guard watchesWarnings, jump == nil else { return jump }
+    let warnings = try ask(.valueWarnings(clears: false)).conditions
+    for warning in warnings.reversed() {
+      guard let (level, handler) = handler(for: warning, isWarning: true) else { continue }
+      try ask(.dropConditions)
+      return try run(handler, at: level, for: warning, among: warnings)
+    }
+    return nil
   }
 
-  /// Whether it is a write, and a handler may be meant for its warnings.
+  /// Whether a handler may be meant for the statement's warnings.
   private func mayHandleWarning(of action: Program.Action) -> Bool {
-    guard case .mysql(.run(let sql, _)) = action, sql.tree.writtenRelation != nil else { return false }
-    return mysql.handlers.joined().contains {
-      !Set($0.conditions).isSubset(of: [.notFound, .exception, .state("02000")])
+    let conditions = mysql.handlers.joined().lazy.flatMap(\.conditions)
+    switch action {
+    case .mysql(.run(let sql, _)) where sql.tree.writtenRelation != nil:
+      return conditions.contains { ![.notFound, .exception, .state("02000")].contains($0) }
+    case .mysql(.run), .mysql(.set), .mysql(.fetch): return conditions.contains(where: Self.valueConditions.contains)
+    default: return false
     }
   }
 
-  /// Within a function or trigger, MySQL keeps the rows of VALUES before the one that fails. So the savepoint follows each row.
-  /// false for other statements, and if no handler can catch an error.
-  private func insertRowByRow(_ action: Program.Action, _ savepoint: inout Int?) throws(SQLError) -> Bool {
-    guard savepoint != nil, case .mysql(.run(let sql, _)) = action, case .insert(var insert) = sql.tree,
-      case .query(var select) = insert.source, case .values(let rows) = select.body, rows.count > 1,
-      select.limit == nil, select.orderBy.isEmpty, rows.allSatisfy({ $0.count == rows[0].count }),
-      mysql.handlers.joined().contains(where: { $0.conditions != [.notFound] })
-    else { return false }
-    var answers: [RoutineAnswer] = []
-    for (place, row) in rows.enumerated() {
-      select.body = .values([row])
-      insert.source = .query(select)
-      // Plans are cached by their text, and no client's text has a zero byte.
-      let one = Program.SQL(
-        "\(sql.text)\n-- row \(place + 1)\0", .insert(insert), names: sql.names, number: sql.number,
-        sessionSlots: sql.sessionSlots)
-      answers.append(try run(.query(one), keeping: 0))
-      if let passed = savepoint.take() { try ask(.endSavepoint(passed, keeps: true)) }
-      savepoint = try ask(.setSavepoint).count
-    }
-    (rowCount, mysql.condition) = (answers.reduce(0) { $0 + $1.count }, caught)
-    if let id = answers.compactMap(\.insertID).first { interpreter.nestedInsertID = id }
-    return true
-  }
+  /// Those that match a warning about a value that was made to fit.
+  private static let valueConditions = Set<Program.Condition>(
+    [.warning] + [1264, 1265, 1292, 1366].map { .number($0) } + ["01000", "22003", "22007"].map { .state($0) })
 
   private func canHandle(_ error: SQLError) -> Bool {
-    if error.signalNumber != nil { return true }
-    // Within another statement, a conflict ends or repeats all of it.
-    let code = error.sqlState.rawValue
-    let endsStatement =
-      code.hasPrefix("40") || error.sqlState == .generatedValueTaken || error.cause.map(MySQLError.hasNumber) == false
-    return !code.hasPrefix("57") && (mysql.isTopLevel || !endsStatement)
+    error.isCatchableWithinStatement || mysql.isTopLevel && !error.sqlState.rawValue.hasPrefix("57")
   }
 
-  /// Blocks and CALL are not undone as a whole: their statements are, one by one.
-  private func mayWrite(_ action: Program.Action) -> Bool {
-    switch action {
-    case .mysql(.run(let sql, _)) where sql.tree.writtenRelation != nil: true
-    case .mysql(.run), .mysql(.set), .mysql(.open):
-      routine.program.words.contains { !interpreter.planner.image.functions(named: $0).isEmpty }
-    default: false
-    }
-  }
-
-  private func worded(_ error: SQLError) -> MySQLError {
+  func worded(_ error: SQLError) -> MySQLError {
     MySQLError(error, database: interpreter.planner.image.schemas[routine.function.schemaID]?.name ?? "")
   }
 
   /// Of the innermost block that has one: for the number, else for the SQLSTATE, else for its class.
-  private func handler(for error: SQLError, isWarning: Bool) -> (level: Int, handler: Program.Handler)? {
+  func handler(for error: SQLError, isWarning: Bool) -> (level: Int, handler: Program.Handler)? {
     let seen = worded(error)
     let kind: Program.Condition = seen.sqlState.hasPrefix("02") ? .notFound : isWarning ? .warning : .exception
     for level in mysql.handlers.indices.reversed() {
@@ -96,10 +68,14 @@ extension Call {
   }
 
   /// Errors within it are for the handlers of the blocks further out.
-  private func run(_ handler: Program.Handler, at level: Int, for error: SQLError) throws(SQLError) -> Jump? {
-    let outer = (mysql.handlers, caught)
-    (mysql.handlers, caught, mysql.condition, isInContext) = (Array(mysql.handlers[..<level]), error, error, false)
-    defer { (mysql.handlers, caught) = outer }
+  private func run(_ handler: Program.Handler, at level: Int, for error: SQLError, among all: [SQLError]? = nil)
+    throws(SQLError) -> Jump?
+  {
+    let outer = (mysql.handlers, caught, caught == nil ? [] : mysql.conditions)
+    (mysql.handlers, caught, mysql.conditions, isInContext) = (
+      Array(mysql.handlers[..<level]), error, all ?? [error], false
+    )
+    defer { (mysql.handlers, caught, mysql.conditions) = outer }
     return try run([handler.body]) ?? handler.exit.map { .leave(label: $0, continues: false) }
   }
 
@@ -108,7 +84,7 @@ extension Call {
     if let (level, handler) = handler(for: warning, isWarning: true) {
       return try run(handler, at: level, for: warning)
     }
-    mysql.condition = warning
+    if !mysql.isTopLevel || caught != nil { mysql.conditions = [warning] }
     try ask(.notice(level: "warning", warning))
     return nil
   }
@@ -139,35 +115,68 @@ extension Call {
       texts["message_text"] ?? former?.message ?? "Unhandled user-defined \(kind) condition")
     (error.schema, error.table) = (texts["schema_name"], texts["table_name"])
     (error.column, error.constraint) = (texts["column_name"], texts["constraint_name"])
+    let inherited = isAgain ? caught?.signalItems ?? [:] : [:]
+    error.signalItems = inherited.merging(texts) { $1 }
     guard state.hasPrefix("01") else { throw error }
     return try warn(error)
   }
 
   func diagnostics(_ number: Program.SQL?, _ items: [(target: Program.Target, item: String)]) throws(SQLError) {
-    var condition = mysql.condition
-    if routine.function.id.rawValue == 0, condition == nil {
-      // The client asks about its last statement.
-      let last = try ask(.variables(["row_count()", "condition.number", "condition.state", "condition.message"]))
-        .values
-      rowCount = Int(last[0].integer())
-      if !last[1].value.isNull {
-        condition = SQLError(signal: last[2].text(), number: Int(last[1].integer()), last[3].text())
-      }
+    var conditions = mysql.conditions
+    if caught == nil {
+      conditions += try ask(mysql.isTopLevel ? .conditions : .valueWarnings(clears: false)).conditions
     }
-    if let number, try value(number).stored.integerValue != 1 || condition == nil {
-      try ask(.notice(level: "warning", SQLError(mysql: 1758, "Invalid condition number")))
+    guard let number else {
+      let rows = mysql.isTopLevel ? try ask(.variables(["row_count()"])).values[0].integer() : Int64(rowCount)
+      for (target, item) in items {
+        try store(Value(.integer(item == "number" ? Int64(conditions.count) : rows), .int8), in: target)
+      }
       return
     }
-    let seen = condition.map(worded)
-    let numbers = ["number": seen == nil ? 0 : 1, "row_count": rowCount, "mysql_errno": seen?.number ?? 0]
-    let texts = [
-      "returned_sqlstate": seen?.sqlState, "message_text": seen?.message, "schema_name": condition?.schema,
-      "table_name": condition?.table,
-      "column_name": condition?.column, "constraint_name": condition?.constraint,
-    ]
-    for (target, item) in items {
-      try store(
-        numbers[item].map { Value(.integer(Int64($0)), .int8) } ?? Value(texts[item, default: nil] ?? ""), in: target)
+    let given = try value(number)
+    guard case let place = Int(MySQLValue(given.stored, given.type).integer()), place >= 1, place <= conditions.count
+    else {
+      try ask(.notice(level: "error", SQLError(mysql: 1758, "Invalid condition number")))
+      return
     }
+    for (target, name) in items { try store(item(name, of: conditions[place - 1]), in: target) }
+  }
+
+  private func item(_ name: String, of condition: SQLError) throws(SQLError) -> Value {
+    let seen = worded(condition)
+    switch name {
+    case "mysql_errno": return Value(.integer(Int64(seen.number)), .int8)
+    case "returned_sqlstate": return Value(seen.sqlState)
+    case "message_text": return Value(seen.message)
+    case "row_number":
+      guard condition.signalNumber != nil || seen.number == 1758 || seen.sqlState.hasPrefix("42") else {
+        throw SQLError(.featureNotSupported, "ROW_NUMBER is not recorded for condition \(seen.number)")
+      }
+      return Value(.integer(MySQLValue.text(condition.signalItems[name]).integer()), .int8)
+    default:
+      let names = [
+        "schema_name": condition.schema, "table_name": condition.table, "column_name": condition.column,
+        "constraint_name": condition.constraint,
+      ]
+      return Value(condition.signalItems[name] ?? names[name, default: nil] ?? "")
+    }
+  }
+}
+
+extension SQLError {
+  /// False for a cancellation, and for a conflict that ends or repeats the client's whole statement.
+  package var isCatchableWithinStatement: Bool {
+    if signalNumber != nil { return true }
+    return !["40", "57"].contains { sqlState.rawValue.hasPrefix($0) } && sqlState != .generatedValueTaken
+      && cause.map(MySQLError.hasNumber) != false
+  }
+
+  /// The items that SIGNAL has set. They are kept in the subject, which such an error does not need.
+  fileprivate var signalItems: [String: String] {
+    get {
+      let texts = signalNumber == nil ? [] : (try? ArrayText.parse(subject ?? "{}").texts.map { $0 ?? "" }) ?? []
+      return Dictionary(zip(texts.prefix(texts.count / 2), texts.suffix(texts.count / 2))) { $1 }
+    }
+    set { self = about(ArrayText.text(newValue.keys.sorted() + newValue.keys.sorted().map { newValue[$0] })) }
   }
 }

@@ -20,8 +20,15 @@ struct MySQLState {
   var isGuarded = false
   /// Set once an error has found no handler, so that none sees it on its way out.
   var isFailing = false
-  /// The last condition, for GET DIAGNOSTICS.
-  var condition: SQLError?
+  /// For GET DIAGNOSTICS: those that the session does not list.
+  var conditions: [SQLError] = []
+  /// By slot: the fields of row variables, and the one column of a variable with TYPE OF.
+  var columns: [Int: [DeclaredColumn]] = [:]
+  var group: Group?
+  /// The text of `sql_mode`, once the program has set it.
+  var changedMode: String?
+  /// Parses a client's block in another mode.
+  var parse: ((MySQLMode) throws(SQLError) -> Program)?
   var cursors: [Int: (answer: RoutineAnswer, next: Int)] = [:]
 }
 
@@ -29,8 +36,9 @@ struct MySQLState {
 extension Call {
   /// Runs the body with the program's definer and database.
   func asStoredProgram(_ body: () throws(SQLError) -> Value) throws(SQLError) -> Value {
-    for (slot, fit) in routine.fits.enumerated() {
-      if let fit { variables[slot] = try fitted(variables[slot], fit) }
+    try resolveTypes()
+    for slot in routine.fits.indices {
+      if let fit = fit(slot) { variables[slot] = try fitted(variables[slot], fit) }
     }
     mysql.isGuarded = interpreter.calls.contains(where: \.mysql.isGuarded)
     // At the top level each statement brings them along, because a commit ends what `enter` has set.
@@ -48,7 +56,22 @@ extension Call {
   func topLevel(_ content: TopLevelStatement.Content) -> RoutineRequest {
     let schema = routine.function.id.rawValue == 0 ? nil : routine.function.schemaID
     return .topLevel(
-      TopLevelStatement(content: content, role: mysql.role, schema: schema, mode: routine.program.mysql ?? []))
+      TopLevelStatement(
+        content: content, role: mysql.role, schema: schema, mode: routine.program.mysql ?? [], modeText: modeText))
+  }
+
+  private var modeText: String? { mysql.changedMode ?? routine.definition?.modeText }
+
+  /// The rest of the program runs in the new mode, but keeps its syntax.
+  private func adopt(_ changed: ProgramMode) throws(SQLError) {
+    let syntax: MySQLMode = [.ansiQuotes, .pipesAsConcat, .noBackslashEscapes, .realAsFloat]
+    let mode = changed.mode.subtracting(syntax).union(syntax.intersection(routine.program.mysql ?? []))
+    let program =
+      if let parse = mysql.parse { try parse(mode) } else {
+        try MySQLParser.parse(stored: routine.function.body, mode: mode).program
+      }
+    (routine, mysql.changedMode) = (try Routine(routine.function, program), changed.text)
+    forgetPlans()
   }
 
   func run(_ action: Program.MySQLAction) throws(SQLError) -> Jump? {
@@ -62,12 +85,15 @@ extension Call {
         for slot in cursors { mysql.cursors[slot] = nil }
       }
       return try run(body)
+    case .set(let target, let sql) where isRow(target): try assignRow(sql, to: target)
     case .set(let target, let sql):
       do {
         let (value, source) = try declaredValue(sql)
         try store(value, from: source, in: target)
       } catch { throw clear(target, after: error) }
     case .return(let sql):
+      // The result, if a handler catches an error here.
+      returned = Value(.null, result)
       let (value, source) = try declaredValue(sql)
       returned = if let fit = routine.resultFit { try fitted(value, from: source, fit) } else { value }
       return .return
@@ -78,12 +104,20 @@ extension Call {
         throw SQLError(
           mysql: 1422, "This statement needs a procedure that MySQL's client has called: \(text.prefix(80))")
       }
-      let values = names.map { (ExactText($0.name), MySQLValue(variables[$0.slot].stored, variables[$0.slot].type)) }
-      rowCount = try ask(topLevel(.text(text, Dictionary(values) { $1 }))).count
+      let values = names.flatMap(namedValues).map { (ExactText($0), MySQLValue($1.stored, $1.type)) }
+      let answer = try ask(topLevel(.text(text, Dictionary(values) { $1 })))
+      rowCount = answer.count
+      if let mode = answer.changedMode { try adopt(mode) }
     case .open(let slot, let sql):
       guard mysql.cursors[slot] == nil else { throw SQLError(mysql: 1325, "Cursor is already open") }
       mysql.cursors[slot] = (try run(.query(sql)), 0)
-    case .fetch(let slot, let targets): try fetch(slot, into: targets)
+    case .fetch(let slot, let targets): guard try fetch(slot, into: targets) else { throw Self.noData }
+    case .advance(let slot, let row):
+      // A handler may have gone on after OPEN failed.
+      let isAbandoned = mysql.isGuarded && (mysql.cursors[slot] == nil || mysql.columns[row] == nil)
+      guard !isAbandoned, try fetch(slot, into: [.init(row)]) else { return .leave(label: nil, continues: false) }
+    case .fetchGroupRow: return try fetchGroupRow()
+    case .describe(let slot, let sql): try describe(slot, by: sql)
     case .close(let slot): guard mysql.cursors.removeValue(forKey: slot) != nil else { throw Self.closedCursor }
     case .signal(let state, let isAgain, let items): return try signal(state, isAgain: isAgain, items)
     case .diagnostics(let number, let items): try diagnostics(number, items)
@@ -100,6 +134,7 @@ extension Call {
     for (place, var value) in try ask(.variables(names)).values.enumerated() {
       if !mysql.isTopLevel, names[place] == "row_count()" { value = .integer(rowCount) }
       if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
+      if names[place] == "@@sql_mode", let modeText { value = .text(modeText) }
       let isText = MySQLValue.Kind(value.type) == .text
       set(sql.sessionSlots[place], Value(value.value, isText ? .text.with(collation: .general) : value.type))
     }
@@ -112,14 +147,17 @@ extension Call {
     return (value, declared)
   }
 
-  private func fitted(_ value: Value, from source: MySQLType? = nil, _ fit: ColumnFit) throws(SQLError) -> Value {
+  func fitted(_ value: Value, from source: MySQLType? = nil, _ fit: ColumnFit) throws(SQLError) -> Value {
+    guard !value.type.isRow else { throw Self.wrongColumnCount(1) }
     let given = MySQLValue(value.stored, value.type)
     return Value(try fit.fitted(source?.copy(given, to: fit.type) ?? given, interpreter.conversion), fit.type.stored)
   }
 
   func store(_ value: Value, from source: MySQLType? = nil, in target: Program.Target) throws(SQLError) {
     let name = routine.program.variables[target.slot].name
-    if let column = target.field {
+    if mysql.columns[target.slot] != nil {
+      try store(value, from: source, inResolved: target)
+    } else if let column = target.field {
       try store(value, from: source, inColumn: column)
     } else if let fit = routine.fits[target.slot] {
       set(target.slot, try fitted(value, from: source, fit))
@@ -132,7 +170,7 @@ extension Call {
 
   /// As in MySQL, a handler finds NULL in a local variable whose assignment has failed.
   private func clear(_ target: Program.Target, after error: SQLError) -> SQLError {
-    if target.field == nil, let fit = routine.fits[target.slot] { set(target.slot, Value(.null, fit.type.stored)) }
+    if target.field == nil, let fit = fit(target.slot) { set(target.slot, Value(.null, fit.type.stored)) }
     return error
   }
 
@@ -154,26 +192,31 @@ extension Call {
   // MARK: Queries
 
   private static let closedCursor = SQLError(mysql: 1326, "Cursor is not open")
-  private static let noData = SQLError(mysql: 1329, "No data - zero rows fetched, selected, or processed")
+  static let noData = SQLError(mysql: 1329, "No data - zero rows fetched, selected, or processed")
 
   private func run(_ sql: Program.SQL, into targets: [Program.Target]?) throws(SQLError) -> Jump? {
     if targets == nil, !mysql.isTopLevel, case .select = sql.tree {
       throw SQLError(mysql: 1312, "PROCEDURE \(routine.function.name) can't return a result set in the given context")
     }
+    if !mysql.isTopLevel, routine.program.words.contains("diagnostics") { try ask(.valueWarnings(clears: true)) }
     let answer = try run(.query(sql), keeping: targets == nil ? 0 : 1)
-    (rowCount, mysql.condition) = (answer.count, caught)
+    rowCount = answer.count
+    if caught == nil { mysql.conditions = [] }
     if let id = answer.insertID, !mysql.isTopLevel { interpreter.nestedInsertID = id }
-    guard let targets, !targets.isEmpty else { return nil }
+    guard let targets = targets.map(spread), !targets.isEmpty else { return nil }
     guard answer.columns?.count == targets.count else {
       throw SQLError(mysql: 1222, "The used SELECT statements have a different number of columns")
     }
     guard let row = answer.rows.first else { return try warn(Self.noData) }
-    try store(row, answer, in: targets)
+    do { try store(row, answer, in: targets) } catch {
+      if mysql.isTopLevel { try ask(topLevel(.assignmentFailed)) }
+      throw error
+    }
     guard answer.count == 1 else { throw SQLError(mysql: 1172, "Result consisted of more than one row") }
     return nil
   }
 
-  private func store(_ row: [StoredValue], _ answer: RoutineAnswer, in targets: [Program.Target]) throws(SQLError) {
+  func store(_ row: [StoredValue], _ answer: RoutineAnswer, in targets: [Program.Target]) throws(SQLError) {
     for (place, column) in (answer.columns ?? []).enumerated() {
       let (target, source) = (targets[place], answer.declaredTypes.dropFirst(place).first ?? nil)
       do { try store(Value(row[place], column.type), from: source, in: target) } catch {
@@ -182,22 +225,28 @@ extension Call {
     }
   }
 
-  private func fetch(_ slot: Int, into targets: [Program.Target]) throws(SQLError) {
+  /// Returns false after the last row.
+  private func fetch(_ slot: Int, into written: [Program.Target]) throws(SQLError) -> Bool {
+    let targets = spread(written)
     guard var (answer, next) = mysql.cursors[slot] else { throw Self.closedCursor }
     guard answer.columns?.count == targets.count else {
       throw SQLError(mysql: 1328, "Incorrect number of FETCH variables")
     }
     while next >= answer.rows.count {
-      guard let rest = answer.rest else { throw Self.noData }
+      guard let rest = answer.rest else { return false }
       let part = try ask(.nextRows(rest))
       (answer.rows, answer.rest, next) = (part.rows, part.rest, 0)
       mysql.cursors[slot] = (answer, next)
     }
     mysql.cursors[slot]?.next = next + 1
     try store(answer.rows[next], answer, in: targets)
+    return true
   }
 
   // MARK: CALL
+
+  /// With the highest `max_sp_recursion_depth`, only `Interpreter.maximumDepth` applies.
+  private static let unlimitedRecursion = 255
 
   private func call(_ name: QualifiedName, _ arguments: [(value: Program.SQL, target: Program.Target?)])
     throws(SQLError)
@@ -219,16 +268,19 @@ extension Call {
     } else {
       try interpreter.checkExecute(function)
     }
-    let called = try interpreter.routine(function.id)
+    try checkRecursion(of: function)
     let inputs = zip(function.arguments, arguments).map { $0.isInput ? $1.value : nil }
-    let callee = Call(called, try argumentValues(inputs, for: called), result: .void, interpreter)
+    let callee = Call(try interpreter.routine(function.id), [], result: .void, interpreter)
+    try callee.resolveTypes()
+    let values = try argumentValues(inputs, for: callee)
+    callee.variables.replaceSubrange(values.indices, with: values)
     callee.mysql.isTopLevel = mysql.isTopLevel
     if mysql.isTopLevel { callee.mysql.role = function.isSecurityDefiner ? function.ownerID : mysql.role }
     _ = try callee.run()
     rowCount = callee.rowCount
     for (place, parameter) in function.arguments.enumerated() where parameter.isOutput {
       guard let target = arguments[place].target else { continue }
-      let (value, declared) = (callee.variables[place], called.fits[place]?.type)
+      let (value, declared) = (callee.variables[place], callee.fit(place)?.type)
       if routine.program.variables[target.slot].name == MySQLParser.clientReceiver {
         try ask(.returnParameter(parameter.name, MySQLValue(value.stored, value.type), declared))
       } else {
@@ -237,10 +289,22 @@ extension Call {
     }
   }
 
+  private func checkRecursion(of procedure: FunctionDefinition) throws(SQLError) {
+    let depth = interpreter.calls.count { $0.routine.function.id == procedure.id }
+    // PostgreSQL's sessions lack the variable.
+    guard depth > 0, let limit = try? ask(.variables(["@@max_sp_recursion_depth"])).values[0].integer(), depth > limit,
+      limit < Self.unlimitedRecursion
+    else { return }
+    throw SQLError(
+      mysql: 1456,
+      "Recursive limit \(limit) (as set by the max_sp_recursion_depth variable) was exceeded for routine \(procedure.name)"
+    )
+  }
+
   /// If an argument fails or does not fit its parameter, the writes of all arguments' functions are undone.
   ///
   /// - Parameter inputs: nil for an OUT parameter.
-  private func argumentValues(_ inputs: [Program.SQL?], for called: Routine) throws(SQLError) -> [Value] {
+  private func argumentValues(_ inputs: [Program.SQL?], for callee: Call) throws(SQLError) -> [Value] {
     var mayWrite = false
     for case let sql? in inputs where mysql.isTopLevel && !mayWrite {
       try readSession(for: sql)
@@ -251,7 +315,7 @@ extension Call {
     do throws(SQLError) {
       for (slot, sql) in inputs.enumerated() {
         var (value, source) = try sql.map(declaredValue) ?? (.null, nil)
-        if let fit = called.fits[slot], source?.intermediateType(for: fit.type) != nil || mayWrite {
+        if let fit = callee.fit(slot), source?.intermediateType(for: fit.type) != nil || mayWrite {
           value = try fitted(value, from: source, fit)
         }
         values.append(value)

@@ -66,7 +66,8 @@ extension MySQLCatalog {
   private func procRow(_ program: StoredProgram) -> CatalogRow {
     let (definition, routine) = (program.definition, routineRow(program))
     var row: CatalogRow = [
-      "language": .text("SQL"), "param_list": .text(definition.parameterText), "aggregate": .text("NONE"),
+      "language": .text("SQL"), "param_list": .text(definition.parameterText),
+      "aggregate": .text(definition.isAggregate ? "GROUP" : "NONE"),
       "returns": .text(definition.resultText ?? ""),
       "sql_data_access": .text((definition.access ?? "CONTAINS SQL").replacing(" ", with: "_")),
     ]

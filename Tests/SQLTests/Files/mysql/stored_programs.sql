@@ -333,8 +333,6 @@ CREATE PROCEDURE assigning() BEGIN
 --> OK
 CALL assigning();
 --> OK
--- differs: CALL counts the row of a SELECT … INTO even if its assignment fails
---< OK, 1 affected
 SELECT CAST(@assigned AS char) AS assigned;
 --> [assigned text]
 --> -,-,-
