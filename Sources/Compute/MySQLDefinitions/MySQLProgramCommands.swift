@@ -59,7 +59,7 @@ struct MySQLProgramCommands {
     }
     var definition = written
     definition.name.schema = written.name.schema ?? written.trigger?.table.schema
-    definition.modeText = backend.variables.text("sql_mode")
+    (definition.modeText, definition.collation) = (backend.variables.text("sql_mode"), literalCollation)
     let known = try find(written.kind, definition.name)
     if known != nil, !orReplace {
       let number = [.trigger: 1359, .event: 1537][written.kind] ?? 1304
@@ -89,7 +89,7 @@ struct MySQLProgramCommands {
     guard let known = try find(change.kind, change.name) else { throw missing(change.kind, change.name) }
     try checkMayChange(known)
     var change = change
-    change.modeText = backend.variables.text("sql_mode")
+    (change.modeText, change.collation) = (backend.variables.text("sql_mode"), literalCollation)
     var definition = known.definition.altered(by: change)
     if change.schedule != nil, try await !resolveSchedule(&definition) { return }
     let schema =
@@ -127,6 +127,14 @@ struct MySQLProgramCommands {
   }
 
   // MARK: Parts
+
+  private var literalCollation: MySQLCollation? {
+    guard session.image.featureLevel >= FeatureLevel.extendedPrograms,
+      let collation = try? MySQLCollation.named(backend.variables.text("collation_connection")),
+      collation.order != MySQLCollation.standard.order
+    else { return nil }
+    return collation
+  }
 
   private func allowedSchema(_ name: RelationName, for kind: MySQLProgram.Kind) throws(SQLError) -> ObjectID {
     let schema = try session.catalog.creationSchema(name)

@@ -51,7 +51,7 @@ extension MySQLShow {
       (title, program.definition.name.name), ("sql_mode", program.definition.modeText),
       (kind == .trigger ? "SQL Original Statement" : "Create " + title, program.creation),
       ("character_set_client", "utf8mb4"),
-      ("collation_connection", MySQLCollation.standard.name),
+      ("collation_connection", (program.definition.collation ?? .standard).name),
       ("Database Collation", session.image.mysqlCollation(ofSchema: program.function.schemaID).name),
     ]
     if kind == .event { columns.insert(("time_zone", program.function.mysqlTimeZone), at: 2) }

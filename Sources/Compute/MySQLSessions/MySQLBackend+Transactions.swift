@@ -141,6 +141,7 @@ extension MySQLBackend {
     try checkTableLocks(command)
     try checkSystemTables(command)
     if variables.refusesUnsafeUpdates { try checkIsSafe(command) }
+    if let limit = variables.joinLimit { try checkSize(of: command, limit: limit) }
     _ = session.state.valueWarnings?.take()
     return try openStatement(usesTables: usesTables)
   }

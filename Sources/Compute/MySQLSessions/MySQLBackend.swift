@@ -122,6 +122,7 @@ package final class MySQLBackend {
   // MARK: Errors and warnings
 
   package func warn(_ warning: SQLError, level: String = "Note") {
+    guard level != "Note" || variables.recordsNotes else { return }
     // The error of GET DIAGNOSTICS joins the conditions that it has asked about.
     if completion.warnings == 0, level != "Error" { warnings = [] }
     completion.warnings += 1
@@ -136,9 +137,9 @@ package final class MySQLBackend {
       warn(warning, level: warning.cause == .allowedTruncation ? "Note" : "Warning")
       session.state.valueWarnings?.addRecent(warning)
     }
-    session.state.valueWarnings?.recent(clearing: true)
-    for warning in command.analyzed?.warnings ?? [] { report(warning) }
     let (kept, count) = session.state.valueWarnings?.take() ?? ([], 0)
+    if count > 0 { session.state.valueWarnings?.recent(clearing: true) }
+    for warning in command.analyzed?.warnings ?? [] { report(warning) }
     var skipped = 0
     if case .insert(let insert)? = command.tree, insert.onConflict?.action == .nothing {
       skipped = max(0, session.writes.skippedRows)

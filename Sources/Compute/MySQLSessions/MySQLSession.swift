@@ -33,6 +33,7 @@ package final class MySQLSession: ClientSession {
   private(set) var isGone = false
   private var isBusy = false
   private var isReadingPaused = false
+  private var idleTimer: LoopTimer?
   private var waiter: UnsafeContinuation<Void, Never>?
 
   static let gone = SQLError(.adminShutdown, "the client has gone")
@@ -79,6 +80,7 @@ package final class MySQLSession: ClientSession {
     guard !hasUnreadOutput else { return }
     do {
       guard let message = try stream.next() else { return resumeReading() }
+      idleTimer.take()?.cancel()
       isBusy = true
       begin(message)
     } catch {
@@ -98,8 +100,17 @@ package final class MySQLSession: ClientSession {
     flush()
     isBusy = false
     backend?.session.commitProgress = .notSent
+    if let seconds = backend?.variables.idleSeconds, !isGone { endWhenIdle(seconds: seconds) }
     endIfDrained()
     wake()
+  }
+
+  private func endWhenIdle(seconds: Int) {
+    idleTimer = LoopTimer(afterMilliseconds: seconds * 1000) { [weak self] in
+      guard let self else { return }
+      // The client may still be reading a result, or sending a long command.
+      if connection.queuedBytes + stream.inputBytes > 0 { endWhenIdle(seconds: seconds) } else { end() }
+    }
   }
 
   // MARK: Input and output
@@ -147,6 +158,7 @@ package final class MySQLSession: ClientSession {
   func end() {
     flush()
     isGone = true
+    idleTimer.take()?.cancel()
     cancelStatement()
     connection.close()
     wake()

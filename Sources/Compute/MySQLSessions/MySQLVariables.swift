@@ -23,6 +23,10 @@ package struct MySQLVariables: Sendable {
   private(set) var refusesUnsafeUpdates = false
   /// For queries without a LIMIT.
   private(set) var selectLimit: Int?
+  /// `max_join_size`, unless `sql_big_selects` is on.
+  private(set) var joinLimit: Double?
+  /// `wait_timeout`, if it is below its default.
+  private(set) var idleSeconds: Int?
   /// `timestamp`, in microseconds since 2000.
   private(set) var fixedTime: Int64?
   private(set) var clientEncoding = ClientEncoding.utf8
@@ -49,6 +53,8 @@ package struct MySQLVariables: Sendable {
 
   package func text(_ variable: String) -> String { value("@@" + variable)?.text() ?? "" }
   func seconds(_ variable: String) -> Int { min(max(Int(text(variable)) ?? 0, 1), 2_000_000) }
+
+  var recordsNotes: Bool { text("sql_notes") == "1" && !text("note_verbosity").isEmpty }
 
   var planSettings: MySQLSettings {
     func number(_ name: String) -> Int { max(0, Int(value("@@" + name)?.integer() ?? 0)) }
@@ -127,6 +133,7 @@ package struct MySQLVariables: Sendable {
       if name == "event_scheduler", place % 2 == 0 {
         throw SQLError(.featureNotSupported, "The scheduler is always on. Disable its events instead")
       }
+      if name == "sql_big_selects" { joinLimit = place % 2 == 1 ? nil : self.value("@@max_join_size")?.double() }
       if name == "autocommit" { isAutocommit = place % 2 == 1 }
       if name == "sql_safe_updates" { refusesUnsafeUpdates = place % 2 == 1 }
     case _ where standard.type == .int8:
@@ -137,6 +144,13 @@ package struct MySQLVariables: Sendable {
         guard value.double() < 1e10 else { throw refusal }
         fixedTime =
           value.double() > 0 ? Int64((value.double() * 1e6).rounded()) - CivilCalendar.unixEpochMicroseconds : nil
+      }
+      if name == "max_join_size" {
+        joinLimit = value.double() < standard.double() ? max(1, value.double()) : nil
+        values["@@sql_big_selects"] = MySQLValue(.boolean(joinLimit == nil), .bool)
+      }
+      if name == "wait_timeout" {
+        idleSeconds = value.double() < standard.double() ? max(1, Int(value.integer())) : nil
       }
       if name == "sql_select_limit" { selectLimit = value.integer() == .max ? nil : max(0, Int(value.integer())) }
     case "sql_mode":
@@ -244,7 +258,7 @@ package struct MySQLVariables: Sendable {
     lower_case_table_names=0 max_allowed_packet=\(PacketStream.maximumMessageBytes) max_connections=0 max_prepared_stmt_count=\(MySQLBackend.maximumPrepared)
     net_buffer_length=16384 performance_schema=OFF port=0 protocol_version=10 query_cache_size=0 read_only=OFF server_id=1 socket=
     system_time_zone=UTC version=\(Greeting.version) version_comment=Kunlog version_compile_os=Linux warning_count=0
-    have_profiling=NO innodb_stats_persistent=ON
+    have_profiling=NO innodb_stats_persistent=ON innodb_stats_persistent_sample_pages=0 innodb_stats_transient_sample_pages=0
     long_query_time=10 max_error_count=\(ValueWarnings.maximumKept) binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=3 innodb_file_per_table=ON
     general_log=OFF have_dynamic_loading=NO have_geometry=NO have_openssl=YES have_rtree_keys=NO have_symlink=NO
     innodb_buffer_pool_size=0 innodb_deadlock_detect=ON innodb_default_row_format=dynamic innodb_doublewrite=OFF
@@ -263,6 +277,7 @@ package struct MySQLVariables: Sendable {
     date_format=%Y-%m-%d time_format=%H:%i:%s large_files_support=ON large_pages=OFF thread_handling=pool-of-threads
     """
   ).merging(restatable) { first, _ in first }
+    .merging(["ft_boolean_syntax": .text(#"+ -><()~*:""&|"#)]) { first, _ in first }
 
   /// docs/reference/mysql.md says which of them have an effect. Clients set the others as a matter of course.
   private static let defaults = table(

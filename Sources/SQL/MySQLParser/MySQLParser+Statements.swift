@@ -59,7 +59,7 @@ extension MySQLParser {
       return .nothing
     case "create", "alter", "drop", "rename", "truncate": return .definition(try definition(word))
     case "grant", "revoke": return .definition(try grant(isGrant: word == "grant"))
-    case "handler", "xa", "checksum", "change", "reset", "purge", "install":
+    case "handler", "xa", "checksum", "change", "reset", "purge", "install", "help":
       throw unsupported(word.uppercased())
     default:
       place -= 1

@@ -217,7 +217,11 @@ final class Call {
       names, values.map(\.type), conflict: routine.program.conflict, tables: tables.mapValues(\.relation))
     scope.isBound = routine.function.isBound
     scope.formerFunctionLevel = interpreter.planner.image.formerFunctionLevel(of: routine.function)
-    if routine.program.mysql != nil { (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table) }
+    if routine.program.mysql != nil {
+      (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table)
+      scope.collation =
+        routine.definition == nil ? interpreter.planner.session.mysql.collation : routine.definition?.collation?.number
+    }
     if routine.program.isExtended { addResolvedTypes(to: &scope) }
     return scope
   }

@@ -29,10 +29,11 @@ final class Routine {
   /// The columns behind TYPE OF, by slot; valid like `types`.
   var anchors: [Int: [DeclaredColumn]] = [:]
 
-  /// - Parameter given: for a function without a body.
+  /// - Parameter given: replaces the function's body.
   init(_ function: FunctionDefinition, _ given: Program? = nil) throws(SQLError) {
     self.function = function
-    let stored = function.isMySQL && given == nil ? try MySQLParser.parse(stored: function.body) : nil
+    let stored =
+      function.isMySQL && (given == nil || !function.body.isEmpty) ? try MySQLParser.parse(stored: function.body) : nil
     let program = if let known = given ?? stored?.program { known } else { try function.program() }
     (self.program, definition) = (program, stored?.definition)
     changesSession = function.isSecurityDefiner || !function.settings.isEmpty
@@ -105,6 +106,9 @@ final class ExpressionPlan {
       used.allSatisfy({ values[$0.slot].type.isSame(as: $0.type) })
     else { return false }
     guard generation != interpreter.generation else { return true }
+    if let settings = expression?.dependencies.mysqlSettings, settings != interpreter.planner.session.mysql {
+      return false
+    }
     guard environment == interpreter.environment, expression?.dependencies.hold(in: interpreter.planner.image) != false
     else { return false }
     generation = interpreter.generation

@@ -46,7 +46,9 @@ extension BodyParser {
     case .nothing where location == start: throw parser.unexpected("a statement")
     case .use, .lockTables, .load:
       throw SQLError(mysql: 1314, "USE, LOCK TABLES and LOAD DATA are not allowed in stored programs")
-    case .prepare where scope.isNested, .execute where scope.isNested, .executeImmediate where scope.isNested:
+    // Stored functions from earlier versions may contain DEALLOCATE.
+    case .deallocate where scope.isNested && parser.session != nil, .prepare where scope.isNested,
+      .execute where scope.isNested, .executeImmediate where scope.isNested:
       throw SQLError(mysql: 1336, "Dynamic SQL is not allowed in stored function or trigger")
     case .transaction where scope.isNested, .definition where scope.isNested:
       throw SQLError(

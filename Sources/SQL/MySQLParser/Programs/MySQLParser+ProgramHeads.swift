@@ -34,6 +34,8 @@ extension MySQLParser {
     parser.place += 1
     var definition = try parser.head(kind, definer: nil, isNew: false)
     definition.isAggregate = isAggregate
+    let comments = parser.lexer.text(0..<parser.tokens[0].start).split { "/* ".contains($0) }
+    definition.collation = comments.drop { $0 != "collation" }.last.flatMap { try? .named(String($0)) }
     definition.modeText = words.count > 2 ? String(words[2]) : ""
     return (parser, definition)
   }

@@ -49,6 +49,8 @@ package struct MySQLProgram: Sendable, Hashable {
   package var mode: MySQLMode = []
   /// `sql_mode`.
   package var modeText = ""
+  /// `collation_connection`, if it compares literals otherwise than the default.
+  package var collation: MySQLCollation?
 
   // What ALTER does not name is nil there.
   package var body: String?
@@ -84,7 +86,9 @@ package struct MySQLProgram: Sendable, Hashable {
     )
     (new.schedule, new.isPreserved) = (other.schedule ?? schedule, other.isPreserved ?? isPreserved)
     (new.isEnabled, new.name) = (other.isEnabled ?? isEnabled, other.newName ?? name)
-    if other.body != nil { (new.body, new.mode, new.modeText) = (other.body, other.mode, other.modeText) }
+    if other.body != nil {
+      (new.body, new.mode, new.modeText, new.collation) = (other.body, other.mode, other.modeText, other.collation)
+    }
     return new
   }
 
@@ -122,9 +126,10 @@ package struct MySQLProgram: Sendable, Hashable {
     result.map { $0.text + ($0.collation.map { " CHARSET \($0.characterSet) COLLATE \($0.name)" } ?? "") }
   }
 
-  /// `text`, behind a comment with the modes in which it is read and run.
+  /// `text`, behind comments with the modes and the collation in which it is read and run.
   package var stored: String {
-    "/*mysql \(mode.subtracting([.foundRows, .latin1Client]).rawValue) \(modeText)*/ \(text)"
+    "/*mysql \(mode.subtracting([.foundRows, .latin1Client]).rawValue) \(modeText)*/ "
+      + (collation.map { "/*collation \($0.name)*/ " } ?? "") + text
   }
 }
 

@@ -11,6 +11,7 @@ package struct RowEstimate: Sendable {
   /// The rows that are read on the way.
   var work = 0.0
 
+  package var examinedRows: Double { max(work, rows) }
   var cost: Double { (work + rows) * Self.rowCost }
 
   /// For one of so many partitions.

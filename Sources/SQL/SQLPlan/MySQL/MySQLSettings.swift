@@ -19,12 +19,18 @@ package struct MySQLSettings: Sendable, Hashable {
 }
 
 extension Analyzer {
+  /// Whether a value depends on a stored program's variables or on a function, which have their own collations.
+  func readsProgram(_ value: TypedExpression) -> Bool {
+    variables != nil && (value.callsRoutine || value.contains { if case .parameter = $0 { true } else { false } })
+  }
+
   /// The defaults within a stored expression. Reading them makes the plan depend on them.
   var mysqlSettings: MySQLSettings {
     guard expressionLevel == nil, hasRevisedCalls else { return MySQLSettings() }
     var settings = planner.session.mysql
     dependencies.mysqlSettings = settings
-    if viewDepth > 0 || planner.session.variables != nil { settings.collation = nil }
+    if let program = planner.session.variables { settings.collation = program.collation }
+    if viewDepth > 0 { settings.collation = nil }
     return settings
   }
 }

@@ -144,7 +144,7 @@ extension TypeResolver {
     let texts = values.filter { $0.kind == .text }
     let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation || hasDeclaredCollation($0) }
     if isCompared, strong.isEmpty, let number = analyzer.mysqlSettings.collation,
-      values.allSatisfy({ $0.relations.isEmpty && !$0.hasSubquery })
+      values.allSatisfy({ $0.relations.isEmpty && !$0.hasSubquery }), !texts.contains(where: analyzer.readsProgram)
     {
       return MySQLCollation.all.first { $0.number == number }?.order
     }

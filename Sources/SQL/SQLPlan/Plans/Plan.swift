@@ -284,7 +284,7 @@ package struct QueryPlan: Sendable {
   package var readLocks: [ReadLock] = []
   /// What may run in its place: see `covered(for:)`.
   package var covered: CoveredQuery?
-  var estimate = RowEstimate()
+  package var estimate = RowEstimate()
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,
     rowCounts: [RowCountCheck] = []

@@ -22,6 +22,8 @@ package struct RoutineVariables: Sendable, Hashable {
   /// In MySQL's dialect: the declared types by slot, and the table of a trigger's NEW and OLD.
   package var declaredTypes: [MySQLType?] = []
   package var rowTable: ObjectID?
+  /// The program's `MySQLSettings.collation`.
+  package var collation: Int?
   /// The declared types of the fields of its row variables, by slot.
   package var fieldTypes: [Int: [MySQLType?]] = [:]
 
@@ -37,7 +39,7 @@ package struct RoutineVariables: Sendable, Hashable {
     )
       && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
       && left.fieldTypes == right.fieldTypes
-      && left.formerFunctionLevel == right.formerFunctionLevel
+      && left.formerFunctionLevel == right.formerFunctionLevel && left.collation == right.collation
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
   }
 

@@ -52,7 +52,9 @@ extension Call {
     if changedRows == savepoint.changedRows {
       let seen = worded(error)
       // Neither a name nor a lock is worth a second try.
-      guard !seen.sqlState.hasPrefix("42"), error.sqlState != .lockNotAvailable, try writesFirstRow(action) else { return }
+      guard !seen.sqlState.hasPrefix("42"), error.sqlState != .lockNotAvailable, try writesFirstRow(action) else {
+        return
+      }
     }
     // No handler of a function or trigger further out may catch this.
     for call in interpreter.calls { call.mysql.isFailing = true }
@@ -65,7 +67,9 @@ extension Call {
 
   /// Such a function has undone its own failed statement.
   private func callsOnlyGuardedFunctions(_ action: Program.Action) -> Bool {
-    guard case .mysql(.set(let target, let sql)) = action, !isRow(target), let expression = try? plan(sql, as: nil).expression else { return false }
+    guard case .mysql(.set(let target, let sql)) = action, !isRow(target),
+      let expression = try? plan(sql, as: nil).expression
+    else { return false }
     return expression.dependencies.called.allSatisfy { interpreter.planner.image.functions[$0]?.isMySQL == true }
   }
 

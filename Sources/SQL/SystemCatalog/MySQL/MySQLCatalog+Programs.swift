@@ -32,7 +32,7 @@ extension MySQLCatalog {
       prefix + "_name": .text(program.definition.name.name),
       "definer": .text(program.definer), "sql_mode": .text(program.definition.modeText),
       "character_set_client": .text("utf8mb4"),
-      "collation_connection": .text(MySQLCollation.standard.name),
+      "collation_connection": .text((program.definition.collation ?? .standard).name),
       "database_collation": .text(image.mysqlCollation(ofSchema: program.function.schemaID).name),
     ]
     row.add(more)

@@ -6,8 +6,19 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 
-// Writes that the session's variables forbid.
+// Statements that the session's variables forbid.
 extension MySQLBackend {
+  /// `max_join_size`. Without statistics, the estimates are only guesses.
+  func checkSize(of command: PreparedCommand, limit: Double) throws(SQLError) {
+    guard case .query(let plan)? = command.analyzed?.plan, !plan.relations.isEmpty,
+      plan.relations.allSatisfy({ session.image.statistics(of: $0.tableID) != nil }), plan.estimate.examinedRows > limit
+    else { return }
+    throw SQLError(
+      mysql: 1104,
+      "The SELECT would examine more than MAX_JOIN_SIZE rows; check your WHERE and use SET SQL_BIG_SELECTS=1 or SET MAX_JOIN_SIZE=# if the SELECT is okay"
+    )
+  }
+
   /// `sql_safe_updates`: UPDATE and DELETE need a LIMIT, or a condition on the first column of an index.
   func checkIsSafe(_ command: PreparedCommand) throws(SQLError) {
     let (condition, modification): (Expression?, MySQLModification?)
