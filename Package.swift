@@ -173,6 +173,7 @@ let package = Package(
         target("SQLTypes", ["BinaryCoding"]),
         target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
         target("RareFunctions", ["SQLTypes"], optimizedForSize),
+        target("RareMySQL", ["COpenSSL", "CZlib", "MySQLValues", "SQLTypes"], unoptimized),
         target("StreamFormats", ["SQLTypes"], optimizedForSize),
         tests("SQLTypesTests", ["SQLTypes"]),
         tests("StreamFormatsTests", ["SQLTypes", "StreamFormats", "TestChance"]),
@@ -260,19 +261,26 @@ let package = Package(
         target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"], optimizedForSize),
         target("CatalogLists", [], unoptimized),
         target(
-          "SQLPlan", ["CatalogLists", "MySQLParser", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"],
+          "SQLPlan",
+          ["CatalogLists", "MySQLParser", "MySQLValues", "RareMySQL", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"],
           optimizedForSize),
         target(
           "SystemCatalog",
           ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
           optimizedForSize),
         target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
-        target("SQLite", ["MySQLValues", "RareFunctions", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CSQLite"]),
+        target(
+          "SQLite",
+          [
+            "MySQLValues", "RareFunctions", "RareMySQL", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CPCRE2",
+            "CSQLite",
+          ]),
         target(
           "SQLRoutines", ["Metadata", "MySQLParser", "MySQLValues", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
         target("TabletSQL", ["Metadata", "SQLTypes"]),
         .systemLibrary(name: "CCrypt", providers: [.apt(["libcrypt-dev"])]),
         .systemLibrary(name: "CICU", providers: [.apt(["libicu-dev"])]),
+        .systemLibrary(name: "CPCRE2", providers: [.apt(["libpcre2-dev"])]),
         .systemLibrary(name: "CStemmer", providers: [.apt(["libstemmer-dev"])]),
         .systemLibrary(name: "CPgQuery", providers: [.apt(["libpg-query-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
@@ -567,7 +575,8 @@ let package = Package(
         tests(
           "MySQLTests",
           [
-            "MySQLParser", "MySQLSessions", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel",
+            "MySQLParser", "MySQLSessions", "MySQLValues", "MySQLWire", "RareMySQL", "SQLTree", "SQLTypes",
+            "SessionModel",
             "TestChance",
           ]),
         tests("PostgresWireTests", ["BinaryCoding", "PostgresWire", "SQLTypes", "SessionModel"]),

@@ -62,6 +62,7 @@ package struct MySQLVariables: Sendable {
     let (collation, limit) = (try? MySQLCollation.named(text("collation_connection")), number("group_concat_max_len"))
     settings.collation = collation == .standard ? nil : collation?.number
     settings.groupConcatLimit = limit < number("global.group_concat_max_len") ? max(4, limit) : nil
+    settings.regexFlags = RegexFlags(setting: text("default_regex_flags")) ?? []
     settings.quotientDigits = min(38, number("div_precision_increment"))
     (settings.weekMode, settings.isAutoNull) = (min(7, number("default_week_format")), number("sql_auto_is_null") != 0)
     settings.roundsTimes = mode.contains(.roundsTimes)
@@ -161,6 +162,9 @@ package struct MySQLVariables: Sendable {
       mode = known.reduce(mode.intersection([.foundRows, .latin1Client])) { $0.union($1.value) }
       if !names.contains("NO_ZERO_IN_DATE") { mode.insert(.zeroInDate) }
       value = .text(known.map(\.key).joined(separator: ","))
+    case "default_regex_flags":
+      guard !value.value.isNull, let flags = RegexFlags(setting: text) else { throw refusal }
+      value = .text(flags.setting)
     case "tx_isolation":
       guard ["READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE"].contains(text.uppercased()) else {
         throw refusal
@@ -222,7 +226,7 @@ package struct MySQLVariables: Sendable {
   private static let restatable = table(
     """
     auto_increment_increment=1 auto_increment_offset=1 character_set_filesystem=binary
-    check_constraint_checks=ON completion_type=NO_CHAIN default_regex_flags=
+    check_constraint_checks=ON completion_type=NO_CHAIN
     explicit_defaults_for_timestamp=ON idle_readonly_transaction_timeout=0
     idle_transaction_timeout=0 idle_write_transaction_timeout=0 innodb_snapshot_isolation=OFF lc_time_names=en_US
     log_queries_not_using_indexes=OFF old=OFF old_passwords=OFF profiling=OFF slow_query_log=OFF sql_if_exists=OFF
@@ -291,7 +295,8 @@ package struct MySQLVariables: Sendable {
     sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
     tx_isolation=REPEATABLE-READ tx_read_only=OFF timestamp=0 unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
-    character_set_server=utf8mb4 collation_server=utf8mb4_general_ci default_week_format=0 div_precision_increment=4 \(tuning)
+    character_set_server=utf8mb4 collation_server=utf8mb4_general_ci default_week_format=0 div_precision_increment=4
+    default_regex_flags= \(tuning)
     """
   ).merging(fixed) { first, _ in first }
 

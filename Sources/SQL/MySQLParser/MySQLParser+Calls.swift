@@ -15,7 +15,10 @@ extension MySQLParser {
     }
     call.isDistinct = take(any: "distinct", "all") == "distinct"
     call.isStar = take("*")
-    if key != ")" { call.arguments = try expressions() }
+    if key != ")" { call.arguments = try list { [name = call.name[0]] in try $0.argument(of: name) } }
+    if call.name == ["extractvalue"] || call.name == ["updatexml"], call.arguments.count > 1 {
+      call.arguments[1] = try withVariables(inXPath: call.arguments[1])
+    }
     if call.name == ["substring"] || call.name == ["substr"] {
       for word in ["from", "for"] where take(word) { call.arguments.append(try expression()) }
     }
@@ -88,7 +91,7 @@ extension MySQLParser {
     MySQLType(.longtext).completed(try .of(characterSet: word()))
   }
 
-  private mutating func castType() throws(SQLError) -> MySQLType {
+  mutating func castType() throws(SQLError) -> MySQLType {
     if let sign = take(any: "signed", "unsigned", "int", "integer") {
       take(any: "int", "integer")
       return MySQLType(.bigint, isUnsigned: sign == "unsigned")

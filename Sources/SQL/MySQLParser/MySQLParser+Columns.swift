@@ -193,7 +193,7 @@ extension MySQLParser {
       type.name = names.first { MySQLType($0).maximumLength! / (written.isText ? 4 : 1) >= length } ?? names[3]
       type.length = nil
     case .float where type.scale == nil: (type.name, type.length) = (length > 24 ? .double : .float, nil)
-    case .char, .binary: try limit(isOfColumn ? 255 : 65_535, 1074)
+    case .char, .binary: try limit(isOfColumn ? 255 : 1 << 24, 1074)
     case .varchar, .varbinary: try limit(65_535, 1074)
     case .time, .datetime, .timestamp: try limit(6, 1426)
     case .decimal: try limit(65, 1426)

@@ -11,7 +11,7 @@ package struct MySQLParser {
   private static let maximumDepth = 400
 
   let lexer: MySQLLexer
-  let tokens: [Token]
+  var tokens: [Token]
   var place = 0
   var mode: MySQLMode
   var session: Session?

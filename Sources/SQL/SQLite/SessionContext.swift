@@ -1,3 +1,4 @@
+import MySQLValues
 import SQLTypes
 import TextSearch
 
@@ -51,6 +52,7 @@ package final class SessionContext {
   var textQueries: [(text: String, query: TextQuery?)] = []
   var lastAnalyzer: TextAnalyzer?
   private var regularExpressions: [ExactText: RegularExpression] = [:]
+  private var perlExpressions: [ExactText: PerlExpression] = [:]
 
   /// By default in UTC, with the system's time zones and without a catalog.
   package init(conversion: ConversionContext? = nil) {
@@ -69,6 +71,16 @@ package final class SessionContext {
     let expression = try RegularExpression(pattern, flags: flags, isPerl: isPerl)
     if regularExpressions.count >= 50 { regularExpressions.removeAll() }
     regularExpressions[key] = expression
+    return expression
+  }
+
+  /// The same for PCRE2.
+  func perlExpression(_ pattern: String, _ flags: RegexFlags) throws(SQLError) -> PerlExpression {
+    let key = "\(flags.rawValue)/\(pattern)"
+    if let known = perlExpressions[key] { return known }
+    let expression = try PerlExpression(pattern, flags)
+    if perlExpressions.count >= 50 { perlExpressions.removeAll() }
+    perlExpressions[key] = expression
     return expression
   }
 }

@@ -70,7 +70,7 @@ package struct ColumnFit: Sendable {
   package static func replacesNull(_ flags: Int64) -> Bool { flags & Replacement.invalidOrNull.rawValue != 0 }
 
   init(_ a: MySQLArguments, from first: Int) {
-    func optional(_ place: Int) -> Int? { UInt16(exactly: a.integer(place)).map(Int.init) }
+    func optional(_ place: Int) -> Int? { (0...1 << 24).contains(a.small(place)) ? a.small(place) : nil }
     let labelled = a.text(first + 7).isEmpty ? nil : MySQLType(encoded: a.text(first + 7))
     type =
       labelled
@@ -358,7 +358,7 @@ package struct ColumnFit: Sendable {
   }
 
   /// The text with a question mark for each byte that begins no character.
-  static func repaired(_ bytes: [UInt8]) -> String {
+  package static func repaired(_ bytes: [UInt8]) -> String {
     var (text, rest) = ("", bytes[...])
     while !rest.isEmpty {
       let character = (1...4).lazy.compactMap { String(validating: rest.prefix($0), as: UTF8.self) }.first

@@ -100,7 +100,7 @@ package enum MySQLTime {
   static func clamped(_ time: Int64) -> Int64 { min(max(time, -limit), limit) }
 }
 
-func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 }
+package func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 }
 
 func padded(_ number: some BinaryInteger, _ width: Int = 2) -> String {
   let text = String(number)

@@ -141,7 +141,7 @@ extension MySQLValue {
   }
 }
 
-func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte &- 9 < 5 }
+package func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte &- 9 < 5 }
 
 private func isPunctuation(_ byte: UInt8) -> Bool {
   (0x21...0x7e).contains(byte) && !isDigit(byte) && (byte | 0x20) &- 0x61 >= 26

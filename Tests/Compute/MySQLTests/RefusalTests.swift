@@ -37,6 +37,7 @@ private let statements = """
   operand | SELECT 1 + FROM | an expression
   temporalLiteral | SELECT DATE '2024-13-01' | Incorrect DATE value: '2024-13-01'
   specialCall | SELECT get_format(colour, 'iso') | near 'colour
+  withVariables | SELECT extractvalue('', '$i') | Unknown XPATH variable at: '$i'
   unit | SELECT a + INTERVAL 1 colour | a unit such as DAY
   placeholder | SELECT ?, ? | near '?
   variable | CREATE VIEW v AS SELECT @a | A view, default or check cannot contain a variable

@@ -1,4 +1,5 @@
 import MySQLValues
+import RareMySQL
 import SQLTypes
 import TestChance
 import Testing
@@ -29,7 +30,7 @@ import Testing
     let types: [(Character, SQLType)] = Array(
       zip("tidhmfnb", [.text, .int8, .date, .time, .timestamp, .float8, .numeric, .bytea]))
     var chance = Chance()
-    for function in MySQLFunction.all where function.sql == nil {
+    for function in MySQLFunction.all + RareMySQLFunctions.all where function.sql == nil {
       let forms = (0...5).compactMap(function.letters)
       for _ in 0..<100 * Chance.factor where !forms.isEmpty {
         let values: [StoredValue] = ((function.needsCollation ? ["i"] : []) + chance.pick(forms)).flatMap { letter in
@@ -37,7 +38,7 @@ import Testing
           let (pool, type) = chance.pick(types)
           return [chance.pick(pools[pool] ?? Self.texts), .integer(Int64(type.oid)), .integer(-1)]
         }
-        guard let result = try? MySQLFunction.call(function.name, values, .standard), !result.isNull else { continue }
+        guard let result = try? function.call(values, .standard), !result.isNull else { continue }
         #expect((result.integerValue != nil) == "idhm".contains(function.result), "\(function.name) \(values)")
       }
     }

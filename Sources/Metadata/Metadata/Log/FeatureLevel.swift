@@ -139,6 +139,8 @@ package enum FeatureLevel {
   package static let mysqlFunctions: UInt32 = 24
   /// MySQL's dialect can round fractions of seconds, and its new `timestamp` columns have MariaDB's range.
   package static let mysqlDates: UInt32 = 25
+  /// MySQL's functions of XML, dynamic columns and encryption; its regular expressions are run by PCRE2.
+  package static let rareFunctions: UInt32 = 25
   /// Casts between `integer` and `oid` wrap around; SIMILAR patterns and web searches are read as in PostgreSQL.
   package static let revisedFunctions: UInt32 = 22
   /// More of PostgreSQL's functions and operators; `to_char` and a few others follow PostgreSQL for unusual arguments.

@@ -13,6 +13,11 @@ struct CharacterSetCalls: AnalyzerPart {
     return try typing.mysqlFunction("_recode", [value, .text(name)], as: .text.with(collation: value.type.collation))
   }
 
+  /// `collation_connection`.
+  var connection: MySQLCollation {
+    MySQLCollation.all.first { $0.number == analyzer.mysqlSettings.collation } ?? .standard
+  }
+
   /// That of the column that decides how the value is compared, or else the first with the same order.
   func collation(of value: TypedExpression) throws(SQLError) -> MySQLCollation {
     guard value.kind == .text, !value.isNullLiteral else { return .binary }
@@ -23,7 +28,9 @@ struct CharacterSetCalls: AnalyzerPart {
     func declared(_ part: TypedExpression) -> [MySQLCollation] {
       typing.declaredType(of: part)?.collation.map { [$0] } ?? part.children.flatMap(declared)
     }
-    return (declared(value) + MySQLCollation.all).first { $0 != .binary && $0.order.former == order.former }
+    return (declared(value) + [connection] + MySQLCollation.all).first {
+      $0 != .binary && $0.order.former == order.former
+    }
       ?? .byCodePoint
   }
 }

@@ -90,6 +90,7 @@ extension ExpressionAnalyzer {
     }
     if name == StoredFunctions.groupRow { return try StoredFunctions(analyzer: analyzer).groupRow(call, scope) }
     let arguments = try all(call.arguments, scope)
+    if let value = try RareCalls(analyzer: analyzer).call(name, arguments) { return value }
     if let value = try RevisedCalls(analyzer)?.call(name, arguments) { return value }
     if let value = try typing.numberCall(name, arguments) { return value }
     if let value = try dates.call(name, arguments) { return value }

@@ -8,6 +8,8 @@ package struct MySQLSettings: Sendable, Hashable {
   package var groupConcatLimit: Int?
   /// `div_precision_increment`.
   package var quotientDigits = MySQLType.quotientDigits
+  /// `default_regex_flags`.
+  package var regexFlags: RegexFlags = []
   /// `default_week_format`.
   package var weekMode = 0
   /// TIME_ROUND_FRACTIONAL, for views.

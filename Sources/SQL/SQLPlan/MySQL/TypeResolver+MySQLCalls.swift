@@ -1,4 +1,6 @@
+import Metadata
 import MySQLValues
+import RareMySQL
 import SQLTree
 import SQLTypes
 
@@ -53,7 +55,8 @@ extension TypeResolver {
   func mysqlFunction(_ name: String, _ arguments: [TypedExpression], as resultType: SQLType? = nil) throws(SQLError)
     -> TypedExpression
   {
-    let forms = MySQLFunction.named(name, isRevised: analyzer.hasRevisedCalls)
+    let rare = analyzer.hasRareCalls ? RareMySQLFunctions.named(name) : nil
+    let forms = rare ?? MySQLFunction.named(name, isRevised: analyzer.hasRevisedCalls)
     guard let function = forms.first(where: { $0.letters(count: arguments.count) != nil }),
       let letters = function.letters(count: arguments.count)
     else {
@@ -96,7 +99,9 @@ extension TypeResolver {
     if name == "concat" { values = values.skippingEffectsAfterNull(self) }
     let type = resultType ?? Self.types[function.result] ?? .text.with(collation: collation)
     let result =
-      if let sql = function.sql { call(name, values, type, .inline(sql)) } else {
+      if let sql = function.sql { call(name, values, type, .inline(sql)) } else if rare != nil {
+        call(name, [.text(name)] + values, type, .sqlite("mysql_rare"))
+      } else {
         try apply(function.name, values, type)
       }
     return isBinary && function.result == "s" ? try apply("_bytes", [result], .bytea) : result
@@ -261,7 +266,7 @@ extension TypeResolver {
     ]
   }
 
-  private func mysqlCast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression {
+  func mysqlCast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression {
     // A double is rounded to the even integer.
     var value = try type.name == .bigint && value.kind == .double ? builtIn("round", number(value)) : value
     if value.type.isUUID, type.stored == .bytea { value = try uuids.bytes(value) }
@@ -280,6 +285,9 @@ extension TypeResolver {
       guard let order = analyzer.available(type.stored).collation else { return text }
       return text.type.folding ?? order != order ? .collate(text, order) : retyped(text, .text.with(collation: order))
     case .varchar, .binary, .json, .uuid:
+      guard type.length ?? 0 <= 65_535 || analyzer.hasRareCalls else {
+        throw SQLError(mysql: 1074, "A length above 65535 needs feature level \(FeatureLevel.rareFunctions)")
+      }
       var type = type
       type.hasUUIDOrder = type.name == .uuid && analyzer.hasMySQLOrders
       let string = try value.kind.isNumber ? converted(value, to: type.name == .binary ? .bytea : .text) : value

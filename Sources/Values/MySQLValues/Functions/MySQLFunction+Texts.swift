@@ -165,7 +165,7 @@ extension MySQLFunction {
 
 extension MySQLArguments {
   /// The text as the collation compares it, which the first argument tells.
-  var collation: TextCollation {
+  package var collation: TextCollation {
     integer(0) == 1 ? .folded : TextCollation(oid: UInt16(clamping: integer(0)))
   }
 }

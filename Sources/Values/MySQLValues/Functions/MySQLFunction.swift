@@ -12,7 +12,7 @@ import SQLTypes
 ///
 /// Names that begin with `_` are the planner's.
 package struct MySQLFunction: Sendable {
-  typealias Body = @Sendable (MySQLArguments) throws(SQLError) -> StoredValue
+  package typealias Body = @Sendable (MySQLArguments) throws(SQLError) -> StoredValue
 
   private(set) var names: [String]
   package var name: String { names[0] }
@@ -24,7 +24,7 @@ package struct MySQLFunction: Sendable {
   /// Whether `DateRules` can follow its arguments.
   package internal(set) var takesDateRules = false
 
-  init(_ names: String, _ signature: String, acceptsNull: Bool = false, _ body: Body?) {
+  package init(_ names: String, _ signature: String, acceptsNull: Bool = false, _ body: Body?) {
     self.names = names.split(separator: ",").map(String.init)
     self.signature = signature
     self.acceptsNull = acceptsNull
@@ -32,7 +32,7 @@ package struct MySQLFunction: Sendable {
   }
 
   /// Reads lines of names, a signature and SQL.
-  static func table(_ text: String) -> [MySQLFunction] {
+  package static func table(_ text: String) -> [MySQLFunction] {
     text.split(separator: "\n").map { line in
       let words = line.split(separator: " ", maxSplits: 2).map(String.init)
       var function = MySQLFunction(words[0], words[1], nil)
@@ -76,10 +76,14 @@ package struct MySQLFunction: Sendable {
   package static func call(_ name: String, _ values: [StoredValue], _ context: ConversionContext) throws(SQLError)
     -> StoredValue
   {
-    guard let function = byName[name]?.first, let body = function.body else {
+    guard let function = byName[name]?.first, function.body != nil else {
       throw SQLError(.undefinedFunction, "function \(name) does not exist")
     }
-    if !function.acceptsNull, values.contains(where: \.isNull) { return .null }
+    return try function.call(values, context)
+  }
+
+  package func call(_ values: [StoredValue], _ context: ConversionContext) throws(SQLError) -> StoredValue {
+    guard let body, acceptsNull || !values.contains(where: \.isNull) else { return .null }
     return try body(MySQLArguments(values: values, context: context))
   }
 
@@ -110,27 +114,27 @@ package struct MySQLFunction: Sendable {
 }
 
 /// The arguments of a call. Those that are left out are NULL.
-struct MySQLArguments {
+package struct MySQLArguments {
   let values: [StoredValue]
-  let context: ConversionContext
+  package let context: ConversionContext
   var readsEscapedZero = false
   var dateRules: DateRules = []
 
-  var count: Int { values.count }
-  subscript(place: Int) -> StoredValue { place < count ? values[place] : .null }
+  package var count: Int { values.count }
+  package subscript(place: Int) -> StoredValue { place < count ? values[place] : .null }
 
-  func text(_ place: Int) -> String { self[place].textValue ?? "" }
+  package func text(_ place: Int) -> String { self[place].textValue ?? "" }
   func scalars(_ place: Int) -> [Unicode.Scalar] { Array(text(place).unicodeScalars) }
-  func bytes(_ place: Int) -> [UInt8] { self[place].blobValue ?? [] }
-  func integer(_ place: Int) -> Int64 { self[place].integerValue ?? 0 }
+  package func bytes(_ place: Int) -> [UInt8] { self[place].blobValue ?? [] }
+  package func integer(_ place: Int) -> Int64 { self[place].integerValue ?? 0 }
   /// A position or count, small enough to compute with.
-  func small(_ place: Int, or standard: Int = 0) -> Int {
+  package func small(_ place: Int, or standard: Int = 0) -> Int {
     place < count ? Int(Int32(clamping: integer(place))) : standard
   }
   /// The low 32 bits, which are all that MariaDB reads of some counts.
   func wrapped(_ place: Int) -> Int { Int(Int32(truncatingIfNeeded: integer(place))) }
   /// A value that is followed by its type's oid and modifier.
-  func value(_ place: Int) -> MySQLValue { MySQLValue(self[place], type(place + 1)) }
+  package func value(_ place: Int) -> MySQLValue { MySQLValue(self[place], type(place + 1)) }
   func double(_ place: Int) -> Double { MySQLValue(self[place], .float8).double() }
   func decimal(_ place: Int) -> NumericValue { MySQLValue(self[place], .numeric).decimal(context).value }
   func time(_ place: Int) -> Int64 { MySQLTime.clamped(integer(place)) }
@@ -144,7 +148,7 @@ struct MySQLArguments {
   /// nil for the zero date.
   func moment(_ place: Int) -> MySQLMoment? { integer(place) == .min ? nil : MySQLMoment(timestamp: integer(place)) }
 
-  func type(_ place: Int) -> SQLType {
+  package func type(_ place: Int) -> SQLType {
     SQLType(oid: UInt32(clamping: integer(place)), modifier: Int32(clamping: integer(place + 1)))
   }
 }

@@ -73,7 +73,7 @@ struct DocumentParser {
 extension ArraySlice<UInt8> {
   /// Removes the text from the start, if it is there.
   @discardableResult
-  mutating func skip(_ text: String) -> Bool {
+  package mutating func skip(_ text: String) -> Bool {
     guard starts(with: text.utf8) else { return false }
     removeFirst(text.utf8.count)
     return true
