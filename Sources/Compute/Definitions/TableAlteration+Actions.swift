@@ -143,6 +143,7 @@ extension TableAlteration {
     if column.sequence != nil || column.isGenerated { return (.null, true) }
     for constraint in declaration.constraints {
       guard case .defaultValue(let expression) = constraint.kind else { continue }
+      if expression.isRowDefault { return (.null, true) }
       if try planner.isVolatile(expression, text: text) { return (.null, true) }
       return (try await session.expressions.scalarValues([expression], [column.type], text: text)[0], false)
     }
@@ -198,7 +199,7 @@ extension TableAlteration {
     try add(renamingInAttachments(name, to: newName) + [.alterTable(id, [.renameColumn(name, to: newName)])])
     try restore(indexes, renaming: name, to: newName)
     try renewChecks(reading: name, renamedTo: newName)
-    for column in generatedColumns(from: name) {
+    for column in generatedColumns(from: name) + defaults(reading: name) {
       let text = StoredExpression(column.defaultExpression ?? "").renaming(name, to: newName)
       try add(.setDefault(column.name, expression: text))
     }
@@ -215,7 +216,17 @@ extension TableAlteration {
     table.columns.filter { $0.isGenerated && StoredExpression($0.defaultExpression ?? "").reads(name) }
   }
 
+  /// The columns whose default reads a column, as MySQL's dialect allows.
+  private func defaults(reading name: String) -> [ColumnDefinition] {
+    table.columns.filter { planner.hasRowDefault($0) && StoredExpression($0.defaultExpression ?? "").reads(name) }
+  }
+
   private func dropGenerated(from name: String, isCascade: Bool) throws(SQLError) {
+    if let user = defaults(reading: name).first {
+      throw SQLError(
+        .dependentObjectsStillExist, "cannot drop column \(name) because the default of column \(user.name) reads it",
+        hint: "Drop that default first.")
+    }
     let dependent = generatedColumns(from: name)
     guard !dependent.isEmpty else { return }
     guard isCascade else {

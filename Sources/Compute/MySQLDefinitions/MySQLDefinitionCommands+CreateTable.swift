@@ -82,6 +82,7 @@ extension MySQLDefinitionCommands {
     }
     try await run(.createTable(statement))
     let changes = MySQLTableChanges(self, try session.catalog.table(name))
+    try session.state.planner().checkRowDefaults(of: changes.table)
     for column in columns { try await changes.setComment(of: column) }
     if let primaryKey { try await changes.enforcePrefixes(ofPrimaryKey: primaryKey, on: key) }
     try await changes.apply(others)

@@ -32,12 +32,13 @@ struct MySQLTableChanges {
     var statement = self
     (statement.isInPlace, statement.all) = (areInPlace(changes), changes)
     let changes = changes.filter { $0 != .copyAlgorithm }
-    guard changes.count > 1 else {
+    guard changes.count > 1 || changes.contains(where: \.setsRowDefault) else {
       for change in changes { try await statement.apply(change) }
       return
     }
     try await session.atomically { () throws(SQLError) in
       for change in changes.sorted(by: { $0.turn < $1.turn }) { try await statement.apply(change) }
+      try session.state.planner().checkRowDefaults(of: table)
     }
   }
 
@@ -391,6 +392,17 @@ extension MySQLType {
 }
 
 extension MySQLDefinition.Change {
+  /// Such a default can be checked only after the change.
+  fileprivate var setsRowDefault: Bool {
+    switch self {
+    case .addColumn(let column), .changeColumn(_, let column):
+      column.defaultValue?.stored(as: .text).isRowDefault == true
+    case .setDefault(_, let value): value?.stored(as: .text).isRowDefault == true
+    case .ifPossible(let change): change.setsRowDefault
+    default: false
+    }
+  }
+
   /// MySQL looks at all changes together. Here, what is needed by others comes before them.
   fileprivate var turn: Int {
     switch self {

@@ -24,6 +24,13 @@ package final class BulkValues {
   /// The last value of the current block; nil if the block is used up.
   var end: Int64? { blocks.unused > 0 && last <= .max - blocks.unused ? last + blocks.unused : nil }
 
+  /// The last value that InnoDB reserves for a VALUES list. It also reserves one for each row that has an explicit value.
+  static func end(of values: [Int64], generatedAt places: [Int]) -> Int64 {
+    places.reduce(0) { end, place in
+      values[place] > end ? values[place] &+ Int64(values.count - 1 - (place - places[0])) : end
+    }
+  }
+
   /// How many values would be left after so many more rows; 0 near the end of the sequence.
   func spare(after count: Int, of sequence: SequenceDefinition?) -> Int64 {
     var then = blocks

@@ -15,6 +15,8 @@ extension WriteExecution {
     let (sequences, user) = (session.services.sequences, session.principal)
     let (id, column) = (automatic.sequence, automatic.column)
     var start = 0
+    let skipsValues = bulk == nil && rows.count > 1 && !rows.allSatisfy(automatic.needsValue)
+    let generated = skipsValues ? rows.indices.filter { automatic.needsValue(rows[$0]) } : []
     while start < rows.count {
       let isOpen = automatic.needsValue(rows[start])
       let run = rows[start...].prefix { automatic.needsValue($0) == isOpen }.indices
@@ -54,6 +56,9 @@ extension WriteExecution {
       if automatic.check?.missesOtherPartitions == true {
         try await refuseTaken(run.map { rows[$0][column] }, automatic)
       }
+    }
+    if !generated.isEmpty {
+      try await advance(id, past: BulkValues.end(of: rows.map { $0[column].integerValue ?? 0 }, generatedAt: generated))
     }
   }
 

@@ -225,6 +225,7 @@ extension InsertSlot {
     switch self {
     case .source(let column): .constant(row[row.startIndex + column])
     case .value(let parameter): parameter.bound(parameters)
+    case .computed(let parameter): parameter.bound(Array(row))
     }
   }
 }

@@ -76,6 +76,10 @@ extension Planner {
   ) throws(SQLError) -> String {
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .defaultValue
+    // `checkRowDefaults` analyses it.
+    if image.featureLevel >= FeatureLevel.mysqlTables, expression.isRowDefault {
+      return try ExpressionText.text(expression)
+    }
     if let location = expression.firstColumn {
       throw analyzer.failure(
         .featureNotSupported, "cannot use column reference in DEFAULT expression", at: location)

@@ -59,14 +59,7 @@ package struct StoredExpression {
     }
   }
 
-  private var nodes: [Expression] {
-    var (pending, all) = (parsed.map { [$0] } ?? [], [Expression]())
-    while let node = pending.popLast() {
-      all.append(node)
-      pending += node.operands
-    }
-    return all
-  }
+  private var nodes: [Expression] { parsed?.nodes ?? [] }
 }
 
 extension Planner {
@@ -98,6 +91,16 @@ extension Analyzer {
 }
 
 extension Expression {
+  /// Itself and all its parts, outside of subqueries.
+  var nodes: [Expression] {
+    var (pending, all) = ([self], [Expression]())
+    while let node = pending.popLast() {
+      all.append(node)
+      pending += node.operands
+    }
+    return all
+  }
+
   /// The argument of `StoredExpression.marker`; nil for other expressions.
   var storedContent: Expression? {
     guard case .function(let call) = self, call.name == StoredExpression.marker, call.arguments.count == 1 else {

@@ -45,6 +45,8 @@ struct QueryForms: AnalyzerPart {
     var result = TypedExpression.constant(.null, column.type)
     if seen.autoIncrement?.column == source.index {
       result = .constant(.integer(0), column.type)
+    } else if let own = try RowDefaults(source.table, analyzer).value(of: source.index, beside: value) {
+      result = own
     } else if !column.isGenerated {
       result = try analyzer.writes.defaultValue(column)
     }

@@ -78,7 +78,7 @@ struct InsertPlanner {
       if let source = given.firstIndex(of: index) {
         slots.append(.source(source))
       } else {
-        slots.append(try defaultSlot(index))
+        slots.append(try defaultSlot(index, given: given))
       }
     }
     return .rows(slots: slots)
@@ -89,7 +89,9 @@ struct InsertPlanner {
   func source(_ scope: Scope, _ common: [CommonTableQuery]) throws(SQLError) -> InsertPlan.Source {
     switch statement.source {
     case .defaultValues:
-      if joinsRuleRows { return try values([[]], scope, common) }
+      if joinsRuleRows || table.columns.contains(where: analyzer.planner.hasRowDefault) {
+        return try values([[]], scope, common)
+      }
       var row: [PlanParameter] = []
       for column in table.columns { row.append(try parameter(analyzer.writes.defaultValue(column))) }
       return .values([row])
@@ -106,8 +108,11 @@ struct InsertPlanner {
     return parameter
   }
 
-  private func defaultSlot(_ index: Int) throws(SQLError) -> InsertSlot {
-    .value(try parameter(analyzer.writes.defaultValue(index, of: table)))
+  private func defaultSlot(_ index: Int, given: [Int]) throws(SQLError) -> InsertSlot {
+    if analyzer.planner.hasRowDefault(table.columns[index]) {
+      return try RowDefaults(table, analyzer).slot(of: index, given: given)
+    }
+    return .value(try parameter(analyzer.writes.defaultValue(index, of: table)))
   }
 
   private func values(_ rows: [[Expression]], _ outer: Scope, _ common: [CommonTableQuery]) throws(SQLError)
@@ -124,7 +129,9 @@ struct InsertPlanner {
     // Defaults are analysed once for all rows.
     var defaults: [Int: TypedExpression] = [:]
     if statement.mysql != nil { try checkCount(width, extra: -1) }
-    for index in table.columns.indices where !given.prefix(width).contains(index) {
+    let rowDefaults = RowDefaults(table, analyzer)
+    for index in table.columns.indices
+    where !given.prefix(width).contains(index) && !rowDefaults.columns.contains(index) {
       defaults[index] = try analyzer.writes.omittedValue(index, of: table)
     }
     // The keys of an upsert's rows are compared with each other before they reach a tablet. Entries need final values too.
@@ -139,13 +146,16 @@ struct InsertPlanner {
       try checkCount(row.count, extra: row.count > given.count ? analyzer.location(row[given.count]) : -1)
       var typed: [TypedExpression] = []
       for index in table.columns.indices {
-        guard let place = given.prefix(width).firstIndex(of: index) else {
+        guard let place = given.prefix(width).firstIndex(of: index),
+          !(rowDefaults.columns.contains(index) && row[place].isDefault)
+        else {
           typed.append(defaults[index] ?? .constant(.null, .unknown))
           continue
         }
         let isInParts = place < statement.columns.count && !statement.columns[place].indirection.isEmpty
         typed.append(try isInParts ? valueOfParts(row, index, scope) : value(at: place, in: row, scope))
       }
+      try rowDefaults.complete(&typed, written: row, given: given)
       var parameters: [PlanParameter] = []
       for (index, item) in typed.enumerated() where !joinsRuleRows {
         if !compared.contains(index), let bare = unfitted(item, index) {
@@ -318,7 +328,7 @@ struct InsertPlanner {
       guard let source = given.prefix(query.columns.count).firstIndex(of: index),
         !(column.identity != nil && statement.overriding == .userValue)
       else {
-        slots.append(try defaultSlot(index))
+        slots.append(try defaultSlot(index, given: Array(given.prefix(width))))
         continue
       }
       try checkGenerated(column, at: -1)

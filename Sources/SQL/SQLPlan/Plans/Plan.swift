@@ -480,6 +480,8 @@ package enum InsertSlot: Sendable, Hashable {
   case source(Int)
   /// Evaluated for each row.
   case value(PlanParameter)
+  /// The same, with the source's row as its parameters.
+  case computed(PlanParameter)
 }
 
 /// Rows for one tablet. Each row's values are followed by the fragment's `parameters`.

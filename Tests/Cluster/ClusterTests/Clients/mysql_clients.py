@@ -444,6 +444,23 @@ def timestamps_in_named_zones() -> None:
     ask(session, "DROP TABLE older, older_copy")
 
 
+def declarations_in_both_dialects() -> None:
+    url = f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres"
+    my, pg = connect(), psycopg.connect(url, autocommit=True)
+    ask(my, """CREATE TABLE graded (id int AUTO_INCREMENT PRIMARY KEY, gone int, grade enum('z*/', 'a%') DEFAULT 'a%',
+               n bigint unsigned, twice int INVISIBLE DEFAULT (grade * 2)) PARTITION BY HASH (id) PARTITIONS 2""")
+    ask(my, "ALTER TABLE graded DROP gone")
+    ask(pg, "INSERT INTO graded (id, n) VALUES (1, 0)")
+    with pg.cursor().copy("COPY graded (id, grade, n) FROM STDIN") as copy:
+        copy.write_row((5, "z*/", 2**64 - 1))
+    same(ask(pg, "INSERT INTO graded (n) VALUES (7) RETURNING id"), [(6,)])
+    dump = subprocess.run(["pg_dump", "--table=graded*", url], capture_output=True, check=True).stdout
+    ask(my, "DROP TABLE graded")
+    subprocess.run(["psql", "--set=ON_ERROR_STOP=1", url], input=dump, stdout=subprocess.DEVNULL, check=True)
+    same(ask(my, "SELECT *, twice FROM graded ORDER BY grade, id"), [(5, "z*/", 2**64 - 1, 2), (1, "a%", 0, 4), (6, "a%", 7, 4)])
+    ask(my, "DROP TABLE graded")
+
+
 def orders_in_both_dialects() -> None:
     my, pg = connect(), psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres", autocommit=True)
     first, second = uuid.UUID("90000000-0000-1000-8000-100000000000"), uuid.UUID("70000000-0000-4000-8000-300000000000")
@@ -558,6 +575,7 @@ def reflection() -> None:
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
               searching_partitions, bytewise_columns, timestamps_in_named_zones, orders_in_both_dialects, truncated_names, missing_parent,
-              ids_across_partitions, ranks_under_row_security, out_parameters, plans_and_status, reflection):
+              ids_across_partitions, ranks_under_row_security, out_parameters, plans_and_status, reflection,
+              declarations_in_both_dialects):
     check()
     print(check.__name__, flush=True)

@@ -39,8 +39,6 @@ ROLLBACK;
 --> OK
 INSERT INTO numbered (id) VALUES (9);
 --> OK, 1 affected, id 4
--- differs: InnoDB reserves more values for a SELECT than it uses
---< OK, 1 affected, id 3
 SELECT id FROM numbered ORDER BY n;
 --> [id int]
 --> 1

@@ -36,6 +36,9 @@ struct WriteAnalyzer: AnalyzerPart {
     (analyzer.text, analyzer.clause, analyzer.randomSeries) = (nil, .defaultValue, (column.name, 0))
     defer { (analyzer.text, analyzer.clause, analyzer.randomSeries) = outer }
     let expression = try analyzer.parseExpression(written)
+    if expression.isRowDefault {
+      throw unsupported("this use of the default of \"\(column.name)\", which reads other columns,")
+    }
     let typed = try expressions.analyze(expression, Scope(parent: nil))
     return try typing.coerceForAssignment(typed, to: column.type, column: column.name, at: -1)
   }
@@ -210,7 +213,11 @@ struct WriteAnalyzer: AnalyzerPart {
     analyzed: TypedExpression? = nil
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
-    if case .defaultValue = source { return try defaultValue(index, of: table) }
+    if source.isDefault {
+      let value = try RowDefaults(table, analyzer).value(
+        of: index, beside: scope.items.first?.columns.first?.expression)
+      return if let value { value } else { try defaultValue(index, of: table) }
+    }
     if column.isGenerated {
       throw failure(
         .generatedAlways, "column \"\(column.name)\" can only be updated to DEFAULT", at: location,
