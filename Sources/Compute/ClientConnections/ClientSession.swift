@@ -17,6 +17,7 @@ package protocol ClientSession: SessionClient {
 
 extension ClientSession {
   package var peerAddress: String { connection.peerAddress }
+  package var localAddress: String { connection.localAddress }
 
   package var isEncrypted: Bool { connection.isEncrypted }
 

@@ -51,6 +51,9 @@ extension DefinitionCommands {
         }
       }
       return try await session.atomically { () throws(SQLError) in
+        for case .attachPartition(let name, _) in statement.actions {
+          try await matchBlanks(of: name, to: table, text: text, scope)
+        }
         try await self.alter(table.id, statement.actions, text: text, scope)
       }
     }
@@ -107,7 +110,7 @@ extension DefinitionCommands {
     }
   }
 
-  private func alter(
+  func alter(
     _ id: ObjectID, _ all: [AlterTableAction], text: String, _ scope: StatementScope
   ) async throws(SQLError) {
     var actions = all[...]

@@ -227,6 +227,11 @@ extension DefinitionCommands {
     result.operatorClass = try OperatorClasses.checked(
       part.operatorClass, for: type, method: statement.method,
       takesScalars: session.image.hasExtension("btree_" + statement.method))
+    if let name = result.operatorClass, KeyTable.textKind(type, operatorClass: name) == .trigrams,
+      session.image.hasASCIIExtensions(session.state.databaseID)
+    {
+      result.operatorClass = IndexDefinition.Part.asciiMark + name
+    }
     if statement.isUnique, type.hasSeveralForms {
       throw SQLError(
         .featureNotSupported, "unique indexes over type \(type.displayName) are not supported")

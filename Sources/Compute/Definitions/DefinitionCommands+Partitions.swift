@@ -53,7 +53,7 @@ extension DefinitionCommands {
           .featureNotSupported, "range partitions in the order of a language are not supported",
           hint: "Give column \"\(name)\" the collation \"C\", or utf8mb4_bin in MySQL's dialect.", position: place)
       }
-      if clause.strategy == .range, type.textCollations(default: .standard).contains(.standard),
+      if clause.strategy == .range, type.textCollations(default: .standard).contains(.standard) || type.holdsDocuments,
         let locale = session.image.properties(
           of: session.image.database(named: session.state.planner().session.database)?.id
         ).collate

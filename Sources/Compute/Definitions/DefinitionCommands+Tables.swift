@@ -432,7 +432,7 @@ extension SQLType {
   var isStorable: Bool {
     let storable: [SQLType] = [
       .bool, .int2, .int4, .int8, .float4, .float8, .numeric, .text, .varchar, .bpchar, .name, .bytea, .date, .time,
-      .timetz, .timestamp, .timestamptz, .interval, .uuid, .jsonb, .json, .oid, .citext,
+      .timetz, .timestamp, .timestamptz, .interval, .uuid, .jsonb, .json, .oid, .citext, .asciiCitext,
     ]
     guard (elementType ?? self).oid != SQLType.record.oid else { return false }
     let stored = (self.stored.elementType ?? self).stored
@@ -444,7 +444,9 @@ extension SQLType {
   /// in a key.
   var hasSeveralForms: Bool {
     guard let elementType else { return false }
-    return [SQLType.numeric, .jsonb, .interval, .float4, .float8, .citext].contains { $0.oid == elementType.stored.oid }
+    return [SQLType.numeric, .jsonb, .interval, .float4, .float8, .citext, .asciiCitext].contains {
+      $0.oid == elementType.stored.oid
+    }
   }
 }
 

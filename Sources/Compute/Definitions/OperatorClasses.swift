@@ -16,7 +16,7 @@ enum OperatorClasses {
     (.citext, "citext_ops"), (.hstore, "hstore_ops"), (.tsvector, "tsvector_ops"), (.tsquery, "tsquery_ops"),
     (.regconfig, "oid_ops"), (.regclass, "oid_ops"), (.regtype, "oid_ops"), (.bit, "bit_ops"), (.varbit, "varbit_ops"),
     (.money, "money_ops"), (.ltree, "ltree_ops"),
-    (.vector, "vector_ops"), (.tid, "tid_ops"), (.mysqlUUID, "uuid_ops"),
+    (.vector, "vector_ops"), (.tid, "tid_ops"), (.mysqlUUID, "uuid_ops"), (.asciiCitext, "citext_ops"),
   ]
 
   /// The default class of a type in a B-tree.

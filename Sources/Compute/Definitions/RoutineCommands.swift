@@ -103,7 +103,11 @@ struct RoutineCommands {
       try session.catalog.checkOwner(known.ownerID, definition.reference.kind, known.name)
     }
     if session.state.settings.flag("check_function_bodies"), !function.isAggregate, function.isRoutine {
-      try planner.check(function.program(), of: function)
+      let program = try function.program()
+      if let name = program.shadowingNames.first, planner.session.hasExtraError("shadowed_variables") {
+        throw SQLError(.duplicateAlias, "variable \"\(name)\" shadows a previously defined variable")
+      }
+      try planner.check(program, of: function)
     }
     if definition.standardBody != nil { bindBody(of: &function) }
     let command = Command.function(.create(function, orReplace: definition.orReplace))

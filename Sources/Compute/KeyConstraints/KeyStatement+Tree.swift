@@ -27,7 +27,7 @@ extension KeyStatement {
           ? .named(column.name) : operands[place]
       }
       let condition = indexed == operands ? matches(operands) : .all([matches(indexed), matches(operands)])
-      let tree = tree(purpose, key, operands, TableRows(table, in: image, where: condition))
+      let tree = tree(purpose, key, parent, operands, TableRows(table, in: image, where: condition))
       guard purpose == .update else { return (tree, []) }
       // New values have the types of the referenced columns, whose range may be larger.
       return (tree, key.columns.map { _ in 0 } + key.referencedColumns.map { parent.columns[$0 - 1].type.oid })
@@ -41,7 +41,8 @@ extension KeyStatement {
   }
 
   private func tree(
-    _ purpose: ReferencePurpose, _ key: ForeignKeyDefinition, _ operands: [Expression], _ rows: TableRows
+    _ purpose: ReferencePurpose, _ key: ForeignKeyDefinition, _ parent: TableDefinition, _ operands: [Expression],
+    _ rows: TableRows
   ) -> Statement {
     switch purpose {
     case .findKeys:
@@ -57,7 +58,18 @@ extension KeyStatement {
       let columns = isDelete && !key.setColumns.isEmpty ? key.setColumns : key.columns
       return rows.update(columns.map { ($0, toNull ? .null : .defaultValue(location: -1)) })
     case .update:
-      return rows.update(key.columns.enumerated().map { ($1, .parameter(operands.count + $0 + 1, location: -1)) })
+      return rows.update(
+        key.columns.enumerated().map { place, column in
+          let value = Expression.parameter(operands.count + place + 1, location: -1)
+          let source = parent.columns[key.referencedColumns[place] - 1].type.withoutDomain
+          guard rows.table.columns[column - 1].type.withoutDomain.keepsBlanks, source.oid == SQLType.bpchar.oid,
+            let length = source.characterLength
+          else { return (column, value) }
+          // A `char(n)` is stored without its blanks.
+          var type = TypeName(name: ["pg_catalog", "bpchar"])
+          type.modifiers = [.constant(.integer(Int64(length)), location: -1)]
+          return (column, .cast(value, type, location: -1))
+        })
     }
   }
 

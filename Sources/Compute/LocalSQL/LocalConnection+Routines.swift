@@ -43,6 +43,8 @@ extension LocalConnection: RoutineHost {
     return answer
   }
 
+  var firstReadings: FirstReadings? { context?.functions?.firstReadings }
+
   func check() throws(SQLError) {
     if interruptFlag.isRaised { throw SQLError(.queryCanceled, "canceling statement due to user request") }
   }

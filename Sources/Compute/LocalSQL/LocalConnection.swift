@@ -50,7 +50,7 @@ final class LocalConnection {
       try PostgresFunctions.register(on: database, context: session)
       let lookups = SharedLookups.functions { [current] in current.lookups }
       for function in Self.catalogFunctions(current) + Self.sessionFunctions(current)
-        + Self.advisoryFunctions(current) + [Self.sleep(interruptFlag)] + lookups
+        + Self.advisoryFunctions(current) + Self.factFunctions(current) + [Self.sleep(interruptFlag)] + lookups
       {
         try database.register(function, context: session)
       }
@@ -290,6 +290,17 @@ final class LocalConnection {
         function(name, -1, current, isStrict: !name.hasPrefix("pg_logical_slot_")) {
           (arguments, functions) throws(SQLError) in try functions.call(name, arguments)
         }
+      }
+  }
+
+  private static func factFunctions(_ current: CurrentContext) -> [ScalarFunction] {
+    let transactionNumber = ScalarFunction("pg_txid_current", 0) { _, session in
+      current.context?.functions?.noteShown(transactionNumber: session.transactionID)
+      return .integer(session.transactionID)
+    }
+    return [transactionNumber]
+      + SessionFunctionNames.facts.map { name in
+        ScalarFunction(name, 0) { (_, _) throws(SQLError) in try current.context?.functions?.call(name, []) ?? .null }
       }
   }
 

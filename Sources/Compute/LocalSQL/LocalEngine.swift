@@ -121,6 +121,9 @@ package protocol LocalSessionFunctions: Sendable {
   func nextValue(_ sequence: UInt32) throws(SQLError) -> Int64
   func currentValue(_ sequence: UInt32) throws(SQLError) -> Int64
   func lastValue() throws(SQLError) -> Int64
+  /// `txid_current()` has returned it.
+  func noteShown(transactionNumber: Int64)
+  var firstReadings: FirstReadings { get }
   func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64
   /// One of the functions for advisory locks, by its name. Whether the lock was taken, or released.
   func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool

@@ -87,10 +87,13 @@ extension PostgresSession {
       // A simple query cannot bind parameters.
       guard statement.parameterTypes.isEmpty else { throw Self.noParameter(in: text.text) }
       try await openPortals(before: statement, backend)
+      backend.ruleResults = []
+      defer { backend.ruleResults = nil }
       let result =
         if let moved = try await movePortal(statement, backend) { moved } else {
           try await backend.execute(statement, parameters: [], endsTransaction: endsTransaction)
         }
+      if case .done = result, backend.ruleResults?.isEmpty == false, try await !sendRuleResults(backend) { return nil }
       let step = try await deliver(result, formats: [], rowLimit: 0, portal: nil, backend)
       listener.statistics.ended(kind, nil, startedAt: startedAt)
       return step
@@ -101,6 +104,21 @@ extension PostgresSession {
       if let position = error.position { error.position = position + text.characterOffset }
       throw error
     }
+  }
+
+  /// As in PostgreSQL, a simple query without RETURNING gets the rows of its rules' SELECT commands. false if the client has gone.
+  private func sendRuleResults(_ backend: any SessionBackend) async throws(SQLError) -> Bool {
+    do {
+      for (columns, rows) in backend.ruleResults ?? [] {
+        for message in try machine.rowsBegin(columns) { output.append(message) }
+        let encoder = DataRowEncoder(columns: columns, formats: [], context: backend.conversionContext)
+        while let batch = try await rows.next() {
+          for row in 0..<batch.rowCount { try encoder.append(batch[row], to: &output) }
+          if isOutputFull, await !flushAndDrain() { return false }
+        }
+      }
+    } catch { throw backend.commitProgress.resultError(error) }
+    return true
   }
 
   /// Runs MOVE FORWARD on a portal, as drivers with cursors send it; nil for other statements.

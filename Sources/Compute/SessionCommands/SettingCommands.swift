@@ -248,6 +248,7 @@ package struct SettingCommands {
   }
 
   private func discard(_ target: String) throws(SQLError) -> StatementResult {
+    if target == "all" || target == "plans" { session.functions.firstReadings.discard() }
     switch target {
     case "all":
       if session.transaction?.isBlock == true {

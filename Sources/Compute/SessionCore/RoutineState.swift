@@ -3,6 +3,7 @@ import MySQLValues
 import RowStreams
 import SQLRoutines
 import SQLTypes
+import SessionModel
 
 /// What a session knows of the routines that it runs.
 package struct RoutineState {
@@ -32,7 +33,16 @@ package struct RoutineState {
   package var ruleRows: RowStore?
   /// The rules whose commands are running, outermost first.
   package var runningRules: [ObjectID] = []
+  /// Set while a command runs that fires further rules.
+  package var ruleSource: (any RuleSource)?
+  /// What the SELECT commands of rules have returned; nil if the client does not get that.
+  package var ruleResults: [RuleResult]?
 }
+
+/// Computes `RoutineState.ruleRows` on demand. Only the writes know its type.
+package protocol RuleSource: AnyObject {}
+
+package typealias RuleResult = (columns: [ResultColumn], rows: any BatchSource)
 
 extension SessionState {
   /// Runs the body on a thread of the local engine.

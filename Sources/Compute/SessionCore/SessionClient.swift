@@ -15,6 +15,9 @@ package protocol SessionClient: AnyObject {
   /// The client's address as `host:port`, for `pg_stat_activity` and messages.
   var peerAddress: String { get }
 
+  /// The address that the client has connected to.
+  var localAddress: String { get }
+
   /// Whether the connection uses TLS.
   var isEncrypted: Bool { get }
 
@@ -54,6 +57,7 @@ extension SessionClient {
   package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
   package var preparedStatementNames: [String] { [] }
   package var cancelKey: Int32? { nil }
+  package var localAddress: String { "" }
   package var isEncrypted: Bool { false }
   package func stop(ends: Bool) {}
   package func terminate(_ error: SQLError) {}
@@ -62,6 +66,9 @@ extension SessionClient {
 }
 
 extension String {
+  /// The port of `host:port`.
+  package var portOfAddress: Int64? { split(separator: ":").last.flatMap { Int64($0) } }
+
   /// The host of `host:port`, without brackets.
   package var hostOfAddress: String { self[..<(lastIndex(of: ":") ?? endIndex)].filter { $0 != "[" && $0 != "]" } }
 }

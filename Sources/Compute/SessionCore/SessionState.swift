@@ -123,7 +123,7 @@ package final class SessionState: CatalogUser {
   package var scope: StatementScope?
   package var isClosed = false
   /// SQL functions of the local SQLite that call the session.
-  private let functions: any LocalSessionFunctions
+  package let functions: any LocalSessionFunctions
   package let tableLocks: SessionTableLocks
   /// Made with the first lock.
   private var knownAdvisoryLocks: AdvisoryLocks?

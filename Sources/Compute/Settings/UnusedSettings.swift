@@ -11,7 +11,7 @@ enum UnusedSettings {
   private static let effective = """
     backslash_quote=safe_encoding|on|off lc_monetary=C lc_numeric=C lc_time=C plpgsql.check_asserts=on
     plpgsql.variable_conflict=error|use_variable|use_column quote_all_identifiers=off transform_null_equals=off
-    xmloption=content|document
+    xmloption=content|document plpgsql.extra_errors=none timezone_abbreviations=Default|Australia|India
     """
 
   private static let planner = """
@@ -63,7 +63,7 @@ enum UnusedSettings {
     log_replication_commands=off log_statement=none|ddl|mod|all log_temp_files=-1:-1::kB
     password_encryption=scram-sha-256|md5 session_preload_libraries= temp_file_limit=-1:-1::kB trace_notify=off
     trace_sort=off track_functions=none|pl|all track_io_timing=off track_wal_io_timing=off zero_damaged_pages=off
-    default_with_oids=off plpgsql.extra_errors=none timezone_abbreviations=Default
+    default_with_oids=off
     """
 
   private static let shown = """

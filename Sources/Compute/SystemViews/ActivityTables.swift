@@ -84,7 +84,7 @@ struct ActivityTables {
       (row["backend_start"], row["xact_start"]) = (time(other.sessionStart), time(other.transactionStart))
       (row["query_start"], row["state_change"]) = (time(other.queryStart), time(other.stateChange))
       row["client_addr"] = NetworkAddress(other.client.hostOfAddress, isNetwork: false)?.stored
-      row["client_port"] = other.client.split(separator: ":").last.flatMap { Int64($0) }.map { .integer($0) }
+      row["client_port"] = other.client.portOfAddress.map { .integer($0) }
       if waiting[other.pid] != nil || other.awaitsDefinitions {
         (row["wait_event_type"], row["wait_event"]) = (
           .text("Lock"), .text(other.waitStart == 0 ? "transactionid" : "relation")

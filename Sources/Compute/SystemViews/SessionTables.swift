@@ -57,8 +57,8 @@ struct SessionTables {
   }
 
   private func abbreviationRows() -> [[StoredValue]] {
-    ZoneAbbreviation.names.compactMap { name in
-      switch ZoneAbbreviation.named(name) {
+    ZoneAbbreviation.names(in: session.state.formats.modes).compactMap { name in
+      switch ZoneAbbreviation.named(name, in: session.state.formats.modes) {
       case .fixed(let seconds, let isDaylightSaving)?: [.text(name.uppercased())] + offset(seconds, isDaylightSaving)
       case .varying(let zone)?:
         TimeZoneDatabase.zone(named: zone).map {

@@ -19,31 +19,67 @@ struct RuleCommand {
   let writes: [RowwiseWrite]
 
   private var session: SessionState { rules.session }
-  private var command: RulePlan.Command { rules.plan.rules.commands[place] }
+  var command: RulePlan.Command { rules.plan.rules.commands[place] }
 
   func run() async throws {
     let (text, rule) = (command.text, rule)
     guard let statement = try await session.interpreting({ try $0.command(text, of: rule) }) else { return }
-    let rows = try await rows()
-    var reads = command.reads
-    // A search computes one value for both the condition and the command.
-    if case .found = command.rows { reads.merge(rules.plan.rules.conditionReads[rule.id] ?? [:], uniquingKeysWith: +) }
-    try await refuseVarying(rules.varyingColumns(reads).filter { reads[$0] != 1 }, in: rows)
-    let count = try await run(statement, for: rows)
-    if count > rows.rowCount, case let columns = rules.varyingColumns(command.reads), !columns.isEmpty {
-      try await refuseVarying(columns, in: self.rows())
-    }
+    let count = if let nested = try await runThroughRules(statement) { nested } else { try await runAlone(statement) }
     if rules.replacesAll, rule.takesRowCount(from: statement) { writes[0].outcome.affected = count }
   }
 
-  private func run(_ statement: NestedStatement, for rows: RowStore) async throws -> Int {
+  private func runAlone(_ statement: NestedStatement) async throws -> Int {
+    let rows = try await checkedRows(reading: command.reads)
     guard rows.rowCount > 0 || mayActWithoutRows(statement) else { return 0 }
-    let (outer, rule) = (exchange(&session.routines.ruleRows, with: rows), rule)
+    let count = try await running(with: rows, from: nil) { try await run(statement, for: rows) }
+    if count > rows.rowCount, drawsValues(reading: command.reads) {
+      // A join has read the values of one row several times.
+      _ = try await checkedRows(reading: command.reads.mapValues { 2 * $0 })
+    }
+    return count
+  }
+
+  /// Runs a command that fires further rules, each of whose steps computes this command's rows anew; nil for other commands.
+  private func runThroughRules(_ statement: NestedStatement) async throws -> Int? {
+    let (image, active) = (session.image, session.routines.runningRules + [rule.id])
+    guard let name = statement.tree.writtenRelation, let schema = image.schema(named: name.schema ?? "pg_temp"),
+      let target = image.relation(named: name.name, in: schema.id)
+    else { return nil }
+    let event: Trigger.Kind =
+      switch statement.tree {
+      case .insert: .insert
+      case .update: .update
+      default: .delete
+      }
+    let further = [[.row, .rule], [.row, .rule, .instead]].flatMap {
+      writes[0].writes.triggers.armed($0, event, on: target.id)
+    }
+    guard !further.isEmpty,
+      !further.contains(where: { active.contains($0.id) || image.isFormerRule($0.id, $0.trigger) })
+    else { return nil }
+    let source = NestedRuleSource(self, statement)
+    do {
+      return try await running(with: rules.emptyRows(), from: source) {
+        try await session.interpreting { try $0.runJoined(statement) }
+      }
+    } catch { throw source.failure ?? error }
+  }
+
+  private func running<Result>(with rows: RowStore, from source: NestedRuleSource?, _ body: () async throws -> Result)
+    async throws -> Result
+  {
+    let outer = (session.routines.ruleRows, session.routines.ruleSource)
+    (session.routines.ruleRows, session.routines.ruleSource) = (rows, source)
     session.routines.runningRules.append(rule.id)
     defer {
-      session.routines.ruleRows = outer
+      (session.routines.ruleRows, session.routines.ruleSource) = outer
       session.routines.runningRules.removeLast()
     }
+    return try await body()
+  }
+
+  private func run(_ statement: NestedStatement, for rows: RowStore) async throws -> Int {
+    let rule = rule
     if rows.rowCount != 1, let count = try await session.interpreting({ try $0.runJoined(statement) }) { return count }
     var count = 0
     let source = rows.source()
@@ -71,14 +107,35 @@ struct RuleCommand {
 
   // MARK: Rows
 
+  private func withCondition(_ reads: [Int: Int]) -> [Int: Int] {
+    reads.merging(rules.plan.rules.conditionReads[rule.id] ?? [:], uniquingKeysWith: +)
+  }
+
+  /// Whether one of these columns is volatile, here or in an outer statement.
+  func drawsValues(reading reads: [Int: Int]) -> Bool {
+    !rules.varyingColumns(reads).isEmpty || rules.outer?.drawsValues(reading: reads, of: rules.plan.table) == true
+  }
+
+  /// Throws 0A000 if a value that is read several times varies.
+  func checkedRows(reading reads: [Int: Int]) async throws -> RowStore {
+    try await rules.outer?.computeRows(reading: withCondition(reads), of: rules.plan.table)
+    let rows = try await rows(reading: reads)
+    // A search computes one value for both the condition and the command.
+    let counts = if case .found = command.rows { withCondition(reads) } else { reads }
+    try await refuseVarying(rules.varyingColumns(counts).filter { counts[$0] != 1 }, in: rows, reading: reads)
+    return rows
+  }
+
   /// Those that meet the rule's condition.
-  private func rows() async throws -> RowStore {
+  private func rows(reading reads: [Int: Int]) async throws -> RowStore {
     let store = rules.emptyRows()
-    try await writes[0].seeingEarlierSteps { for write in writes { try await addRows(of: write, to: store) } }
+    try await writes[0].seeingEarlierSteps {
+      for write in writes { try await addRows(of: write, reading: reads, to: store) }
+    }
     return store
   }
 
-  private func addRows(of write: RowwiseWrite, to store: RowStore) async throws {
+  private func addRows(of write: RowwiseWrite, reading reads: [Int: Int], to store: RowStore) async throws {
     func add(_ rows: [[StoredValue]]) async throws {
       try await store.append(RowBatch(columnCount: store.columnCount, rows: rows))
     }
@@ -90,7 +147,7 @@ struct RuleCommand {
     case (.inserted, nil):
       try await write.forEachProposal {
         let proposed = try await rules.filter(rules.fixingValues(of: $0, write), where: rule, applies: true, write)
-        try await add(rules.rows(proposed, reading: command.reads, write))
+        try await add(rules.rows(proposed, reading: reads, write))
       }
     case (.found(let search), nil):
       try await write.forEachSlice(of: write.lockedRows(search, write.parameters), search, keepsRepeated: true) {
@@ -107,9 +164,9 @@ struct RuleCommand {
   }
 
   /// Throws 0A000 if the statement gives these columns other values the next time. A VOLATILE function need not do so.
-  private func refuseVarying(_ columns: [Int], in rows: RowStore) async throws {
+  private func refuseVarying(_ columns: [Int], in rows: RowStore, reading reads: [Int: Int]) async throws {
     guard !columns.isEmpty, rows.rowCount > 0 else { return }
-    let others = try await self.rows()
+    let others = try await self.rows(reading: reads)
     for column in columns where try await checksum(of: column, in: rows) != checksum(of: column, in: others) {
       throw rules.repeatedValue(of: column, in: rule)
     }

@@ -23,6 +23,8 @@ final class WriteRules {
   private let areFormer: Bool
   /// See `RulePlan.keepsRows`.
   private(set) var keptRows: RowStore?
+  /// Set if the write is itself the command of a rule.
+  let outer: NestedRuleSource?
 
   private init?(_ write: RowwiseWrite) {
     guard write.hasTriggers, let event = write.plan.events.first else { return nil }
@@ -31,6 +33,12 @@ final class WriteRules {
     armed = [[.row, .rule], [.row, .rule, .instead]].flatMap { write.triggers($0, event, on: nil) }
       .filter { !isKeyAction || !image.isFormerRule($0.id, $0.trigger) }.sorted { $0.name < $1.name }
     if armed.isEmpty { return nil }
+    outer =
+      isKeyAction
+      ? nil
+      : write.session.routines.ruleSource.flatMap { $0 as? NestedRuleSource }.flatMap {
+        $0.isOfRunningStatement ? $0 : nil
+      }
     areFormer = armed.contains { image.isFormerRule($0.id, $0.trigger) }
     if plan.rules.keepsRows { keptRows = emptyRows() }
   }
@@ -42,15 +50,29 @@ final class WriteRules {
   /// Whether the commands compute their own rows. If not, they get those of the write.
   private var repeatsSource: Bool { !areFormer && keptRows == nil }
 
+  /// How often the write itself reads each column of NEW.
+  private var ownReads: [Int: Int] {
+    replacing.reduce(Dictionary(uniqueKeysWithValues: plan.table.columns.indices.map { ($0, 1) })) {
+      $0.merging(plan.rules.conditionReads[$1.id] ?? [:], uniquingKeysWith: +)
+    }
+  }
+
   /// Runs the rules of a statement's writes, and the body with the writes that they do not replace.
   static func run(around all: [RowwiseWrite], _ body: ([RowwiseWrite]) async throws -> Void) async throws {
     for write in all { write.rules = write.plan.isHeir ? all[0].rules : WriteRules(write) }
     guard let first = all.first(where: { $0.rules?.areFormer == false }) else { return try await body(all) }
     let isInsert = first.plan.search == nil
+    // An earlier attempt may have left results.
+    if first.session.routines.depth == 0, !first.session.routines.isKeyAction {
+      first.session.routines.ruleResults?.removeAll()
+    }
     if !isInsert { try await runCommands(of: all) }
     if case .rows(.query, _) = first.plan.source { _ = first.scope.sharedSnapshot(isNeeded: true) }
     let remaining = all.filter { write in write.rules.map { !$0.replacesAll || !$0.repeatsSource } ?? true }
-    if !remaining.isEmpty { try await first.seeingEarlierSteps { try await body(remaining) } }
+    if !remaining.isEmpty {
+      if let rules = first.rules { try await rules.outer?.computeRows(reading: rules.ownReads, of: rules.plan.table) }
+      try await first.seeingEarlierSteps { try await body(remaining) }
+    }
     guard isInsert else { return }
     if !first.scope.hasParts { try await first.end.run() }
     try await runCommands(of: all)
@@ -60,9 +82,7 @@ final class WriteRules {
     for write in all where !write.plan.isHeir {
       guard let rules = write.rules, !rules.areFormer else { continue }
       for (place, command) in write.plan.rules.commands.enumerated() {
-        guard let rule = rules.armed.first(where: { $0.id == command.ruleID }),
-          !rules.isKeyAction || !rule.trigger.kind.contains(.instead)
-        else { continue }
+        guard let rule = rules.armed.first(where: { $0.id == command.ruleID }) else { continue }
         try await RuleCommand(rules: rules, rule: rule, place: place, writes: all.filter { $0.rules === rules }).run()
       }
     }
@@ -86,7 +106,8 @@ final class WriteRules {
     var kept = changes
     for rule in replacing {
       kept = try await zip(kept, applies(rule, to: rows(kept, of: write))).filter { !$1 }.map(\.0)
-      guard isKeyAction, kept.count < changes.count else { continue }
+      // PostgreSQL fails too if a rule replaces the whole action.
+      guard isKeyAction, rule.trigger.condition.isEmpty, !changes.isEmpty else { continue }
       throw SQLError(
         .featureNotSupported, "replacing the action of a foreign key by rule \"\(rule.name)\" is not supported",
         detail: "Rows of \"\(plan.table.name)\" would be left without a parent.")
@@ -163,7 +184,7 @@ final class WriteRules {
 
   /// Leaves out dates and times, because two readings of the clock may well agree.
   func varyingColumns(_ reads: [Int: Int]) -> [Int] {
-    reads.keys.filter { !plan.table.columns[$0].type.isTemporal }.sorted()
+    reads.keys.filter { plan.rules.volatileColumns.contains($0) && !plan.table.columns[$0].type.isTemporal }.sorted()
   }
 
   func repeatedValue(of column: Int, in rule: ArmedTrigger) -> SQLError {

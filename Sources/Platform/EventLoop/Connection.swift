@@ -66,6 +66,8 @@ package final class Connection: TurnParticipant {
 
   /// The peer, as `address:port`.
   package internal(set) var peerAddress = "?"
+  /// This end, as `address:port`.
+  package var localAddress: String { hasEnded ? "?" : Self.address(of: handle, isLocal: true) }
   /// The subject of the peer's verified certificate; nil without one.
   package private(set) var peerCertificate: PeerCertificate?
   /// The common name in that certificate.
@@ -501,12 +503,12 @@ package final class Connection: TurnParticipant {
     told?(closeReason)
   }
 
-  private static func address(of handle: UnsafeMutablePointer<uv_tcp_t>) -> String {
+  private static func address(of handle: UnsafeMutablePointer<uv_tcp_t>, isLocal: Bool = false) -> String {
     var storage = sockaddr_storage()
     var length = Int32(MemoryLayout<sockaddr_storage>.size)
     return withUnsafeMutablePointer(to: &storage) { storage in
       storage.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
-        uv_tcp_getpeername(handle, address, &length) == 0 ? addressText(address) : "?"
+        (isLocal ? uv_tcp_getsockname : uv_tcp_getpeername)(handle, address, &length) == 0 ? addressText(address) : "?"
       }
     }
   }

@@ -36,11 +36,17 @@ extension Call {
     return statement
   }
 
+  private func statement(_ sql: Program.SQL) throws(SQLError) -> NestedStatement {
+    var statement = try statement(sql.text, sql.tree, sql.names, variables)
+    statement.variables?.literalSettings = literalSettings(of: sql)
+    return statement
+  }
+
   func statements(_ source: Program.Source) throws(SQLError) -> [NestedStatement] {
     switch source {
     case .query(let sql):
       try readSession(for: sql)
-      return [try statement(sql.text, sql.tree, sql.names, variables)]
+      return [try statement(sql)]
     case .cursor(let slot, let arguments):
       guard let cursor = routine.program.variables[slot].cursor else { return [] }
       for (slot, sql) in zip(cursor.parameters, arguments) {
@@ -107,13 +113,14 @@ extension Call {
     let answer: RoutineAnswer
     var (isSingle, purpose) = (isStrict, NestedStatement.Purpose.statement)
     if case .query(let sql) = source, targets == nil, sql.tree.writtenRelation != nil, routine.program.mysql == nil {
-      var statement = try statement(sql.text, sql.tree, sql.names, variables)
+      var statement = try statement(sql)
       statement.keptRows = 0
       guard let written = try write(statement, number: sql.number) else { return }
       answer = written
       setFound(answer.count > 0)
     } else if case .query(let sql) = source {
-      if targets?.isEmpty == false, !isStrict { purpose = .firstRow }
+      if hasExtraError("too_many_rows") { isSingle = true }
+      if targets?.isEmpty == false, !isSingle { purpose = .firstRow }
       answer = try run(sql, keeping: 1, needsNames: takesRow(targets ?? []), purpose: purpose)
       if answer.columns != nil || sql.tree.writtenRelation != nil { setFound(answer.count > 0) }
       isSingle = isSingle || sql.tree.writtenRelation != nil

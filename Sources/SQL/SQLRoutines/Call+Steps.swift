@@ -94,6 +94,9 @@ extension Call {
       type = interpreter.planner.image.resolved(try interpreter.planner.routineType(name))
       routine.types[slot] = type
     }
+    if let collation = variable.collation {
+      type = try type?.collated(by: interpreter.planner.collation(collation), ordersParts: true)
+    }
     set(slot, Value(.null, type!))
     isOpen[slot] = type!.isOpenRecord
     let initial =

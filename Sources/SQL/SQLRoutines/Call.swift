@@ -156,6 +156,10 @@ final class Call {
       + (step.map { " line \($0.line) at \($0.name)" } ?? "")
   }
 
+  func hasExtraError(_ check: String) -> Bool {
+    routine.program.mysql == nil && interpreter.planner.session.hasExtraError(check)
+  }
+
   func inContext(_ error: SQLError) -> SQLError { exchange(&isInContext, with: true) ? error : error.within(context) }
 
   // MARK: Variables
@@ -205,6 +209,10 @@ final class Call {
 
   /// A row goes into one variable with fields, or into several others.
   func assign(row: Value, to targets: [Program.Target]) throws(SQLError) {
+    let wanted = takesRow(targets) ? variables[targets[0].slot].attributes.count : targets.count
+    if wanted > 0, wanted != row.attributes.count, !isOpen[targets[0].slot], hasExtraError("strict_multi_assignment") {
+      throw SQLError(.datatypeMismatch, "number of source and target fields in assignment does not match")
+    }
     if takesRow(targets) { return try assign(row, to: targets[0]) }
     let parts = row.parts
     for (place, target) in targets.enumerated() { try assign(place < parts.count ? parts[place] : .null, to: target) }
@@ -228,12 +236,15 @@ final class Call {
 
   func plan(_ sql: Program.SQL, as target: SQLType?) throws(SQLError) -> ExpressionPlan {
     if let plan = plans[sql.number] { return plan }
+    let settings = literalSettings(of: sql)
     var plan = routine.plans[sql.number].first {
-      $0.holds(for: variables, as: target, interpreter)
+      $0.literalSettings == settings && $0.holds(for: variables, as: target, interpreter)
         && (!routine.program.isExtended || $0.hasDeclaredTypes(of: scope([], variables)))
     }
     if plan == nil {
-      plan = try ExpressionPlan(sql.tree, scope(sql.names, variables), as: target, interpreter)
+      var scope = scope(sql.names, variables)
+      scope.literalSettings = settings
+      plan = try ExpressionPlan(sql.tree, scope, as: target, interpreter)
       routine.plans[sql.number] = [plan!] + routine.plans[sql.number].prefix(15)
     }
     plans[sql.number] = plan

@@ -21,6 +21,10 @@ final class Routine {
   /// Declared types by slot; valid in one generation of the interpreter.
   var types: [Int: SQLType] = [:]
   var generation = -1
+  /// By the number of the expression.
+  private var timeLiterals: [Bool?]
+  /// The plans of DO end with it.
+  let readingsOfBlock: FirstReadings?
   /// Of a stored program of MySQL's dialect: how values are made to fit each variable, and the result.
   let fits: [ColumnFit?]
   let declaredTypes: [MySQLType?]
@@ -45,8 +49,18 @@ final class Routine {
     declaredTypes = program.mysql == nil ? [] : fits.map { $0?.type }
     resultFit = stored?.definition.result.map { program.fit($0, function.name + "()") }
     plans = Array(repeating: [], count: program.sqlCount)
+    timeLiterals = plans.map { _ in nil }
+    readingsOfBlock = function.id.rawValue == 0 ? FirstReadings() : nil
     hasBackslash = !function.isMySQL && function.traits["body"] == nil && function.body.contains("\\")
     inheritsConflict = !function.isMySQL && function.isProcedural && !program.words.contains("variable_conflict")
+  }
+
+  func mayHaveTimeLiterals(_ sql: Program.SQL) -> Bool {
+    guard program.mysql == nil else { return false }
+    if let known = timeLiterals[sql.number] { return known }
+    let found = function.isProcedural && FirstReadings.mayApply(to: sql.text)
+    timeLiterals[sql.number] = found
+    return found
   }
 
   /// Takes the settings that affect how the body is read.
@@ -66,6 +80,7 @@ final class ExpressionPlan {
   let direct: RoutineExpression.Direct?
   let places: [(slot: Int, field: Int?)]
   let target: SQLType?
+  let literalSettings: LiteralSettings?
   private let used: [(slot: Int, type: SQLType)]
   private let environment: [String]
   private let declared: ([MySQLType?], [Int: [MySQLType?]])
@@ -94,6 +109,7 @@ final class ExpressionPlan {
     used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }
     declared = (variables.declaredTypes, variables.fieldTypes)
     (environment, generation) = (interpreter.environment, interpreter.generation)
+    literalSettings = variables.literalSettings
   }
 
   /// ALTER TABLE can change the type behind TYPE OF.

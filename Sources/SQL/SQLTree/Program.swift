@@ -33,6 +33,7 @@ package struct Program: Sendable {
     package var name: String
     /// nil: it has the type of what it is given first.
     package var type: TypeName?
+    package var collation: QualifiedName?
     /// `other%TYPE`.
     package var like: Target?
     /// In MySQL's dialect. nil for `@name` and its kin, which belong to the session.
@@ -126,6 +127,8 @@ package struct Program: Sendable {
   /// The names and keywords in its text.
   package var words: Set<String> = []
   package var sqlCount = 0
+  /// The declared variables that hide others.
+  package var shadowingNames: [String] = []
   /// nil unless it is a stored program of MySQL's dialect.
   package var mysql: MySQLMode?
   /// The columns that a trigger of that dialect names behind NEW and OLD.

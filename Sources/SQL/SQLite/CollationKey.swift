@@ -11,6 +11,7 @@ package enum CollationKey {
     case "BINARY": return value
     case "RTRIM": return .text(CharacterLength.trimmingTrailingBlanks(text))
     case "PG_CITEXT": return .text(TextFunctions.lower(text))
+    case "NOCASE": return KeyOrder.normalized(value, .asciiCitext)
     case "PG_NUMERIC": return .text((try? NumericValue(stored: text)).map(key) ?? text)
     case "PG_JSONB": return .text((try? JSONParser.parse(text)).map(key) ?? text)
     default: return .text(TextCollation(sqliteName: collation)?.key(text) ?? "")

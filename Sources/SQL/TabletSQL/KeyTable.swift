@@ -18,11 +18,13 @@ package struct KeyTable: Sendable, Hashable {
     case lexemes
     /// `gin_trgm_ops`.
     case trigrams
+    /// The same under LC_CTYPE `C`.
+    case asciiTrigrams
     /// MySQL's FULLTEXT.
     case words
 
     /// Whether the keys are texts, not hashes.
-    package var hasTexts: Bool { self == .lexemes || self == .trigrams || self == .words }
+    package var hasTexts: Bool { self == .lexemes || self == .trigrams || self == .asciiTrigrams || self == .words }
 
     /// The function that gives the keys of a value as a JSON array.
     package var keys: FunctionImplementation {
@@ -32,6 +34,7 @@ package struct KeyTable: Sendable, Hashable {
       case .elements(let type): .inline("pg_index_array(\(type.oid), $1)")
       case .lexemes: .sqlite("pg_index_lexemes")
       case .trigrams: .sqlite("pg_index_trigrams")
+      case .asciiTrigrams: .inline("pg_index_trigrams(pg_ascii_only($1))")
       case .words: .sqlite("pg_index_words")
       }
     }
@@ -73,6 +76,7 @@ package struct KeyTable: Sendable, Hashable {
   /// The keys of a GIN or GiST index if they are texts.
   package static func textKind(_ type: SQLType, operatorClass: String?) -> Kind? {
     if type.withoutDomain == .tsvector || operatorClass == IndexDefinition.Part.lexemeClass { return .lexemes }
+    if operatorClass?.hasPrefix(IndexDefinition.Part.asciiMark) == true { return .asciiTrigrams }
     return operatorClass == wordClass ? .words : operatorClass?.hasSuffix("_trgm_ops") == true ? .trigrams : nil
   }
 

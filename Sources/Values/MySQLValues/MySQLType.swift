@@ -70,7 +70,7 @@ package struct MySQLType: Sendable, Hashable {
     guard isText else { return }
     collation =
       type.folding.flatMap { try? MySQLCollation.named(($0 == .latin1 ? $0 : $0.former).name) }
-      ?? (type == .citext ? .standard : .byCodePoint)
+      ?? (type.isCitext ? .standard : .byCodePoint)
   }
 
   /// The type of its values.

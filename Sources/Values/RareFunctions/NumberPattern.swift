@@ -74,7 +74,9 @@ package struct NumberPattern {
       }
     }
     if has(.currency) { try modes.refuse(.otherMoney, "the pattern L") }
-    if has(.localPoint) || has(.localComma) { try modes.refuse(.otherNumbers, "the pattern D or G") }
+    if has(.localPoint) && !modes.contains(.numbersWithPoint) || has(.localComma) {
+      try modes.refuse(.otherNumbers, "the pattern D or G")
+    }
   }
 
   private mutating func add(_ keyword: Keyword, isUpper: Bool) {

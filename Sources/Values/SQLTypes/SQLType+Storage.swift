@@ -45,6 +45,7 @@ extension SQLType {
     case SQLType.numeric.oid: return "PG_NUMERIC"
     case SQLType.jsonb.oid: return "PG_JSONB"
     case SQLType.citext.oid: return "PG_CITEXT"
+    case SQLType.asciiCitext.oid: return "NOCASE"
     case SQLType.bpchar.oid where withoutDomain.keepsBlanks: return "RTRIM"
     default: return nil
     }
@@ -56,7 +57,7 @@ extension SQLType {
     if let collation {
       if !isOrderedByParts {
         if collation.locale != nil { return "\(Self.localeCollationPrefix)\(collation.oid)" }
-      } else if case let parts = textCollations(default: collation), parts.contains(where: { $0.locale != nil }) {
+      } else if case let parts = orderCollations(default: collation), parts.contains(where: { $0.locale != nil }) {
         return Self.localeCollationPrefix + parts.map { "\($0.oid)_" }.joined() + argument.filter { $0 != "'" }
       }
     }
@@ -75,7 +76,7 @@ extension SQLType {
   package static let foldedCollation = "FOLDED"
 
   /// Names of collations that are made when a statement needs them. A `TextCollation`'s oid follows the first two, a type's
-  /// `argument` the third. For a type that `isOrderedByParts`, the second has the oids of its `textCollations`, then its `argument`.
+  /// `argument` the third. For a type that `isOrderedByParts`, the second has the oids of its `orderCollations`, then its `argument`.
   package static let weightedCollationPrefix = "FOLDED_"
   package static let localeCollationPrefix = "PG_LOCALE_"
   package static let recordCollationPrefix = "PG_RECORD_"
@@ -87,7 +88,7 @@ extension SQLType {
     [
       .boolArray, .byteaArray, .nameArray, .int2Array, .int4Array, .int8Array, .textArray, .bpcharArray, .varcharArray,
       .float4Array, .float8Array, .oidArray, .timestampArray, .dateArray, .timeArray, .timestamptzArray, .intervalArray,
-      .numericArray, .uuidArray, .jsonbArray, .timetzArray, .citextArray,
+      .numericArray, .uuidArray, .jsonbArray, .timetzArray, .citextArray, .asciiCitextArray,
     ] + numericRangeArrays
 
   /// `numrange[]` and `nummultirange[]` are stored like `bytea[]`, but compare differently.

@@ -179,10 +179,18 @@ extension SQLType {
   package static let citext = SQLType(oid: 14001)
   /// The type `citext[]`.
   package static let citextArray = SQLType(oid: 14002)
+  /// `citext` in a database with LC_CTYPE `C`, where only ASCII letters have a case.
+  package static let asciiCitext = SQLType(oid: 14011)
+  package static let asciiCitextArray = SQLType(oid: 14012)
+  package var isCitext: Bool { oid == Self.citext.oid || oid == Self.asciiCitext.oid }
+  /// The type that has its name in such a database.
+  package var withASCIILetters: SQLType {
+    oid == Self.citext.oid ? .asciiCitext : oid == Self.citextArray.oid ? .asciiCitextArray : self
+  }
   /// The type `hstore`, as `citext`.
   package static let hstore = SQLType(oid: 14003)
   /// Whether the type, or that of its elements, is known only after CREATE EXTENSION.
-  package var isOfExtension: Bool { (14001...14010).contains(oid) }
+  package var isOfExtension: Bool { (14001...14012).contains(oid) }
   /// The extension that makes it known.
   package var extensionName: String? {
     guard isOfExtension else { return nil }

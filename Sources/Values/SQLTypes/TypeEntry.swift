@@ -174,6 +174,7 @@ package enum TypeTable {
     scalar(14005, "vector", -1, .userDefined, array: 14006, form: VectorForm()),
     scalar(14007, "ltree", -1, .userDefined, array: 14008, form: LabelPathForm(isPattern: false)),
     scalar(14009, "lquery", -1, .userDefined, array: 14010, form: LabelPathForm(isPattern: true)),
+    scalar(14011, "citext", -1, .string, array: 14012),
     scalar(5077, "anycompatible", 4, .pseudo),
     scalar(5078, "anycompatiblearray", -1, .pseudo),
     scalar(5079, "anycompatiblenonarray", 4, .pseudo),

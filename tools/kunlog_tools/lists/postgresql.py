@@ -39,8 +39,8 @@ ARGUMENTS = {
     "ts_filter": [samples("tsvector"), ["'{a}'"]], "ts_stat": [["'SELECT to_tsvector(''abc'')'"]]}
 # Stable functions whose results depend on the server, the connection or the time.
 UNCOMPARED = re.compile(
-    r"now|(statement|transaction)_timestamp|version|current_setting|inet_(client|server)_.*|pg_backend_pid|pg_current_xact_id"
-    r"|txid_current.*|pg_postmaster_start_time|pg_relation_filenode|pg_stat_get_.*|pg_tablespace_location")
+    r"now|(statement|transaction)_timestamp|version|current_setting|pg_backend_pid|pg_current_xact_id"
+    r"|txid_current|pg_postmaster_start_time|pg_relation_filenode|pg_stat_get_.*|pg_tablespace_location")
 EMPTY = {
     "pg_amop|pg_amproc|pg_conversion": "indexes and encodings are not built from SQL functions",
     "pg_init_privs|pg_stat.*_sys_.*": "the catalog is computed, not stored",
@@ -101,7 +101,10 @@ def functions(trials: Trials) -> Iterator[Entry]:
         probes = [
             f"{written(on_shard(usual))} FROM abc", f"* FROM {written(usual)}", written(usual[:-1]), written([*usual, "NULL"])]
         compares = volatility == "i" or volatility == "s" and not UNCOMPARED.fullmatch(name)
-        yield Entry(name, *trials.expressions(map(written, cases), compares, probes), ", ".join(types.split()))
+        # Two connections have different ports.
+        test = " > 0" if re.fullmatch("inet_.*_port", name) else ""
+        calls = [written(case) + test for case in cases]
+        yield Entry(name, *trials.expressions(calls, compares, probes), ", ".join(types.split()))
 
 
 def settings(trials: Trials) -> Iterator[Entry]:

@@ -223,6 +223,12 @@ struct RoutineRequests {
       let writes = PipelinedWrites(command, session.runner).flatMap { $0.suitsRoutines ? $0 : nil }
       if let runs {
         answer.runsTogether = try await writes?.run(runs, scope) != nil
+      } else if command.kind == .select, outer.ruleResults != nil, !outer.isKeyAction,
+        outer.runningRules.count == outer.depth + 1
+      {
+        // Only rules have led to this query.
+        answer.count = try await keepForClient(
+          session.run(command, tree, statement.values, scope, endsTransaction: false))
       } else {
         answer = try await collect(
           session.run(command, tree, statement.values, scope, endsTransaction: false), keeping: statement.keptRows)
@@ -268,6 +274,18 @@ struct RoutineRequests {
     throw SQLError(
       .featureNotSupported, "this statement is not supported within a function",
       hint: "A block with EXCEPTION takes the place of savepoints.")
+  }
+
+  /// Returns the number of rows.
+  private func keepForClient(_ result: StatementResult) async throws(SQLError) -> Int {
+    guard case .rows(let source) = result else { return 0 }
+    defer { source.close() }
+    let store = RowStore(columnCount: source.columns.count, session.state)
+    while let batch = try await source.nextBatch(maximumRows: session.services.batches.sliceRows) {
+      try await store.append(batch)
+    }
+    session.state.routines.ruleResults?.append((source.columns, store.source()))
+    return store.rowCount
   }
 
   private func collect(_ result: StatementResult, keeping limit: Int) async throws(SQLError) -> RoutineAnswer {

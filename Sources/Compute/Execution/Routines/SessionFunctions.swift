@@ -8,6 +8,7 @@ import SQLPlan
 import SQLRoutines
 import SQLTypes
 import SessionCore
+import Synchronization
 
 /// Lets SQL functions on a worker thread call the session on the loop and wait for its answer. The loop never waits for
 /// a worker, so this cannot deadlock.
@@ -15,6 +16,10 @@ final class SessionFunctions: LocalSessionFunctions {
   /// Other threads only pass it on to the loop, which alone uses the session.
   /// The session clears it when it goes; a weak reference would slow down every retain of the session.
   nonisolated(unsafe) unowned var session: ComputeSession?
+  let firstReadings = FirstReadings()
+  private let shownTransaction = Atomic<Int64>(0)
+
+  func noteShown(transactionNumber: Int64) { shownTransaction.store(transactionNumber, ordering: .relaxed) }
 
   func nextValue(_ sequence: UInt32) throws(SQLError) -> Int64 {
     try ask { (session) throws(SQLError) in
@@ -73,6 +78,23 @@ final class SessionFunctions: LocalSessionFunctions {
       let (activity, pid) = (session.host.activity, arguments.first?.integerValue ?? 0)
       switch name {
       case "pg_trigger_depth": return .integer(Int64(session.state.routines.triggerDepth))
+      case "pg_client_address", "pg_client_port", "pg_server_address", "pg_server_port":
+        let client = session.state.client
+        guard let address = name.hasPrefix("pg_client") ? client?.peerAddress : client?.localAddress else {
+          return .null
+        }
+        if name.hasSuffix("port") { return address.portOfAddress.map { .integer($0) } ?? .null }
+        return NetworkAddress(address.hostOfAddress, isNetwork: false)?.stored ?? .null
+      case "pg_assigned_txid":
+        guard let transaction = session.transaction,
+          !transaction.shards.written.isEmpty || transaction.definitions != nil
+            || transaction.number == self.shownTransaction.load(ordering: .relaxed)
+        else { return .null }
+        return .integer(transaction.number)
+      case "pg_stat_reset":
+        session.report(
+          .warning(.warning, "the statistics are not reset", detail: "They count from the start of each compute node."))
+        return .text("")
       case "pg_export_snapshot": return .text(try await session.transactions.exportSnapshot())
       case "pg_drop_replication_slot", "pg_current_wal_lsn",
         _ where RecordFunction.ofSlots.contains(name):

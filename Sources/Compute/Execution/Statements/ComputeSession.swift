@@ -75,6 +75,11 @@ package final class ComputeSession: SessionBackend {
 
   // MARK: SessionBackend
 
+  package var ruleResults: [RuleResult]? {
+    get { state.routines.ruleResults }
+    set { state.routines.ruleResults = newValue }
+  }
+
   package var transactionStatus: TransactionStatus {
     guard let transaction, transaction.isBlock else { return .idle }
     return transaction.hasFailed ? .failed : .inTransaction

@@ -23,6 +23,9 @@ package protocol SessionBackend: AnyObject {
   /// How long the client may be silent now, and the error when that time is over; nil for no limit.
   var idleLimit: (milliseconds: Int, error: SQLError)? { get }
 
+  /// See `RoutineState.ruleResults`.
+  var ruleResults: [RuleResult]? { get set }
+
   /// Splits the text of a simple query into its statements, without empty ones.
   ///
   /// - Throws: a syntax error anywhere in the text, with its position in the whole text. Nothing of it runs then.

@@ -192,6 +192,10 @@ package struct IndexDefinition: Sendable, Hashable {
     package var expression: IndexExpression?
     /// nil: the type's default.
     package var operatorClass: String?
+    /// Stands before the operator class of a trigram index that knows only ASCII letters.
+    package static let asciiMark = "ascii "
+    /// The operator class as SQL names it.
+    package var shownOperatorClass: String? { operatorClass.map { String($0.trimmingPrefix(Self.asciiMark)) } }
     package init(
       column: Int, isDescending: Bool = false, nullsFirst: Bool = false, expression: IndexExpression? = nil,
       operatorClass: String? = nil

@@ -152,6 +152,8 @@ package enum FeatureLevel {
   package static let extendedPrograms: UInt32 = 25
   /// Floats keep -0, `bpchar` keeps its blanks, arrays of `regclass` follow renames, and more operations follow collations.
   package static let exactValues: UInt32 = 24
+  /// `citext` and `pg_trgm` follow LC_CTYPE; `jsonb` and ANY follow collations; the functions on `citext` ignore letter case.
+  package static let exactLocales: UInt32 = 25
   /// Aggregates with DISTINCT compare texts by their collation.
   package static let collatedAggregates: UInt32 = 21
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.

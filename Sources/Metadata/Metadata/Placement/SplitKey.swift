@@ -57,7 +57,7 @@ extension SQLType {
   /// Whether `PartitionHash` and `ValueOrder` treat its values as SQL does.
   package var isSplittable: Bool {
     let base = withoutDomain
-    return base.isSplittableByOlderNodes || base.oid == SQLType.citext.oid || base.category == .enumeration
+    return base.isSplittableByOlderNodes || base.isCitext || base.category == .enumeration
       || base == .mysqlUUID
   }
 

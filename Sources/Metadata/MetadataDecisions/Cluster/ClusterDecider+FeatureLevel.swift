@@ -18,11 +18,14 @@ extension ClusterDecider {
     if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue { noteFormerObjects() }
     if decision.image.featureLevel < FeatureLevel.exactValues, level >= FeatureLevel.exactValues {
       // Their stored lexemes have all letters in lower case: see `LetterRules`.
-      let image = decision.image
-      list(image.databases.keys.filter { image.properties(of: $0).characterClasses != nil }, in: "sql.former_searches")
+      list(databasesWithASCIILetters, in: "sql.former_searches")
       let former = FormerFunctionUsers(decision.image)
       list(Array(former.routines), in: "sql.former_routines")
       list(Array(former.databases), in: "sql.former_text_functions")
+    }
+    if decision.image.featureLevel < FeatureLevel.exactLocales, level >= FeatureLevel.exactLocales {
+      // See `Image.hasRevisedExtensions`.
+      list(Array(FormerFunctionUsers(decision.image).citextDatabases.union(databasesWithASCIILetters)), in: "sql.former_letters")
     }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
@@ -40,6 +43,10 @@ extension ClusterDecider {
     guard !ids.isEmpty else { return }
     decision.emit(
       .settingChanged(name: setting, value: ids.sorted().map { String($0.rawValue) }.joined(separator: ",")))
+  }
+
+  private var databasesWithASCIILetters: [ObjectID] {
+    decision.image.databases.keys.filter { decision.image.properties(of: $0).characterClasses != nil }
   }
 
   private var storesOIDs: Bool {

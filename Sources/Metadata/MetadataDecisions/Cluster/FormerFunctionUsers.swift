@@ -7,10 +7,14 @@ struct FormerFunctionUsers {
   private(set) var routines: Set<ObjectID> = []
   /// The databases where such an expression or routine may use letter case, accents or regular expressions.
   private(set) var databases: Set<ObjectID> = []
+  /// Those where it may call a function that ignores the case of `citext` from feature level 25.
+  private(set) var citextDatabases: Set<ObjectID> = []
 
   private static let textFunctions: Set<Substring> = [
     "lower", "upper", "initcap", "ilike", "similar", "substring", "unaccent",
   ]
+
+  private static let citextFunctions: Set<Substring> = ["replace", "split_part", "strpos", "translate"]
 
   init(_ image: Image) {
     func database(_ schema: ObjectID) -> ObjectID { image.schemas[schema]?.databaseID ?? WellKnown.firstDatabase }
@@ -18,10 +22,14 @@ struct FormerFunctionUsers {
     for (id, tables) in Dictionary(grouping: image.tables.values, by: { database($0.schemaID) }) {
       var texts = tables.flatMap { Self.storedExpressions(of: $0, in: image) }
       var unreached = (functions[id] ?? []).map { (function: $0, words: Self.words(in: $0.name)) }
+      let hasCitext = image.extensions.values.contains { $0.name == "citext" && database($0.schemaID) == id }
       while let text = texts.popLast() {
         let words = Self.words(in: text)
         if text.contains("~") || words.contains(where: { Self.textFunctions.contains($0) || $0.hasPrefix("regexp_") }) {
           databases.insert(id)
+        }
+        if hasCitext, words.contains(where: { Self.citextFunctions.contains($0) || $0.hasPrefix("regexp_") }) {
+          citextDatabases.insert(id)
         }
         unreached.removeAll { function, name in
           // A cast can be implicit. The body of an operator or a cast calls its function.

@@ -30,6 +30,7 @@ extension ProgramParser {
         guard !names[outer.0.count...].contains(where: { $0.name == name }) else {
           throw SQLError(.syntaxError, "duplicate declaration at or near \"\(name)\"")
         }
+        if names.contains(where: { $0.name == name }) { program.shadowingNames.append(name) }
         variables += try declaration(name, label)
         try expect(";")
       }
@@ -78,7 +79,7 @@ extension ProgramParser {
     let isConstant = accept("constant")
     let ends = [";", ":=", "=", "default", "not"]
     var variable = try typed(name, until: ends + ["collate"])
-    if accept("collate") { _ = try run(until: ends) }
+    if accept("collate") { variable.collation = try run(until: ends).filter(\.isName).map(\.text) }
     (variable.isConstant, variable.isNotNull) = (isConstant, accept("not", "null"))
     if accept(":=") || accept("=") || accept("default") { variable.initial = try expression(until: [";"]) }
     guard variable.initial != nil || !variable.isNotNull else {

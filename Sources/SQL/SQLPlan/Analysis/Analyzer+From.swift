@@ -102,10 +102,13 @@ extension Analyzer {
   ) throws(SQLError) -> Scope.Item {
     let names = alias?.columnNames ?? []
     var columns = scopeColumns(id)
-    var isScalar = false
+    var (isScalar, hasRowType) = (false, relations[id] != nil)
     switch rangeTable[id].source {
     case .setFunction, .lockstep, .single:
       isScalar = columns.count == 1 && columns[0].expression.type.composite == nil
+      if columns.count == 1, case let type = columns[0].expression.type, let form = type.composite {
+        hasRowType = type.oid != SQLType.record.oid || form.relationOID != nil
+      }
       // The fields of a function's records are its columns.
       columns = columns.flatMap { self.typing.columns(of: $0.expression) ?? [$0] }
     default: break
@@ -121,12 +124,13 @@ extension Analyzer {
         .invalidColumnReference,
         "table \"\(name)\" has \(count) columns available but \(names.count) columns specified", at: location)
     }
+    let fieldNames = hasRowType && !names.isEmpty ? columns.map(\.name) : nil
     for (place, name) in names.enumerated() { columns[place].name = name }
     if let alias { aliases[id] = alias.name }
     // A view's text gives a renamed table its former name as an alias, and may still name the former schema before it.
     return Scope.Item(
       name: alias?.name ?? name, schema: alias == nil ? schema : nil, columns: columns, visibleColumns: columns,
-      isScalar: isScalar)
+      isScalar: isScalar, fieldNames: fieldNames)
   }
 
   private func table(
@@ -564,8 +568,7 @@ extension Analyzer {
     }
     let sides = requireReading(try [only(leftColumns, "left"), only(rightColumns, "right")])
     let (left, right) = (sides[0], sides[1])
-    try expressions.userOperators.refuse(["="], left.expression, [right.expression], at: join.location)
-    let test = try typing.operatorCall(["="], left.expression, right.expression, at: join.location)
+    let test = try expressions.userOperators.comparison(["="], left.expression, right.expression, at: join.location)
     let type = try typing.commonType(
       [left.expression, right.expression], context: "JOIN/USING", at: join.location)
     let a = try typing.coerceToCommon(left.expression, type, context: "JOIN/USING", at: join.location)

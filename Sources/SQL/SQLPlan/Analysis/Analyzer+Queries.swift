@@ -356,6 +356,12 @@ extension Analyzer {
     guard tests.count == 1 || (symbol == "=" && !isAll) || (symbol == "<>" && isAll) else {
       throw unsupported("a row compared by \(symbol) with a subquery", at: subquery.location)
     }
+    let (users, samples) = (expressions.userOperators, query.columns.map { TypedExpression.constant(.null, $0.type) })
+    if try users.apply(
+      name.dropLast() + [symbol], typed, typed.isRowConstructor ? [.row(samples)] : samples, at: subquery.location)
+    {
+      return try users.quantified(name.dropLast() + [symbol], isAll: isAll, typed, query, at: subquery.location)
+    }
     var operators: [FunctionSignature] = []
     var values: [TypedExpression] = []
     var types: [SQLType] = []
@@ -365,8 +371,6 @@ extension Analyzer {
         let pair = try typing.comparable([value, sample(query, index)], by: symbol)
         (value, column.type) = (pair[0], pair[1].type)
       }
-      try expressions.userOperators.refuse(
-        name.dropLast() + [symbol], value, [.constant(.null, column.type)], at: subquery.location)
       let candidate = try typing.operatorCandidate(symbol, value.type, column.type, at: subquery.location)
       let operands = [value, .constant(.null, column.type)]
       let signature = try LetterRules(analyzer: self).revised(candidate.signature, for: operands) ?? candidate.signature

@@ -54,7 +54,7 @@ extension Analyzer {
       call.arguments.insert(
         .function(FunctionCall(name: ["pg_catalog", "get_current_ts_config"], arguments: [])), at: 0)
     }
-    var arguments = try expressions.all(call.arguments, scope)
+    var arguments = try ExtensionLetters(analyzer: self).flagged(expressions.all(call.arguments, scope), of: call)
     if function.implementation.hasPrefix("pg_ts_"), function.argumentTypes[0] == .text,
       arguments.first?.type.category == .numeric
     {
@@ -64,7 +64,7 @@ extension Analyzer {
     guard arguments.count >= function.minimumCount, arguments.count <= function.argumentTypes.count,
       zip(arguments, function.argumentTypes).allSatisfy({ typing.canCoerce($0.type, $1, .implicit) })
     else { throw typing.noFunction(call, arguments.map(\.type)) }
-    for (index, type) in function.argumentTypes.enumerated() where index < arguments.count {
+    for (index, type) in function.argumentTypes.enumerated() where index < call.arguments.count {
       arguments[index] = try typing.coerce(
         arguments[index], to: type, .implicit, at: expressions.location(call.arguments[index], call.location))
     }

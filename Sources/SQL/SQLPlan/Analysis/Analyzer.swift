@@ -36,6 +36,9 @@ final class Analyzer: AnalyzerPart {
   var rangeTable = RangeTable()
   /// The types of $1, $2 …: `unknown` until determined by a context.
   var parameterTypes: [SQLType]
+  let declaredParameters: [SQLType]
+  /// See `TrailingBlanks.noteUse`.
+  var trimmedParameters: Set<Int> = []
   var dependencies = PlanDependencies()
   /// Those of WHERE, of joins and of policies, for `TableUseCollector`.
   var conditions: [TypedExpression] = []
@@ -56,6 +59,8 @@ final class Analyzer: AnalyzerPart {
   var hasWindows = false
   /// Whether the result is printed as a definition, and never runs.
   var isForDisplay = false
+  /// Whether the text only runs, and no definition stores it.
+  var isTransient = false
   /// See `Planner.formerFunctionLevel`; also set within the expressions of an older index.
   lazy var formerFunctionLevel = planner.formerFunctionLevel ?? planner.session.variables?.formerFunctionLevel
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.
@@ -75,6 +80,8 @@ final class Analyzer: AnalyzerPart {
   var modes: SessionModes { dependencies.modes }
   /// Aliases of relations in FROM.
   var aliases: [Int: String] = [:]
+  /// For whole rows: the aliases of their columns, which `(t).alias` finds.
+  var fieldAliases: [TypedExpression: [String]] = [:]
   /// The oids of tables, views and system relations that FROM names, by their entries of the range table.
   var relations: [Int: UInt32] = [:]
   /// Tables and views that the text names in FROM.
@@ -133,7 +140,7 @@ final class Analyzer: AnalyzerPart {
     storedDepth = planner.readsStoredText ? 0 : nil
     variables = planner.session.variables
     viewOwner = variables?.ruleOwner
-    self.parameterTypes = parameterTypes
+    (self.parameterTypes, declaredParameters) = (parameterTypes, parameterTypes)
     dependencies.modes = SessionModes(settings: planner.session.settings)
   }
 

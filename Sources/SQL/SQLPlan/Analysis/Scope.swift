@@ -36,6 +36,8 @@ final class Scope {
     var isJoin = false
     /// The table or view whose rows it has.
     var relationOID: UInt32?
+    /// The names of the fields of its row type, if aliases rename its columns.
+    var fieldNames: [String]?
   }
 
   let parent: Scope?

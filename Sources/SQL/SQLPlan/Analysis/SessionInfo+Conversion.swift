@@ -10,7 +10,33 @@ package struct TimeZoneSource: Sendable, Hashable {
   package func hash(into hasher: inout Hasher) {}
 }
 
+/// The settings that decide what a date or time literal means.
+package struct LiteralSettings: Sendable, Hashable {
+  private let timeZone: String
+  private let dateStyle: String?
+  private let intervalStyle: String?
+
+  package init(_ session: SessionInfo) {
+    (timeZone, dateStyle, intervalStyle) = (
+      session.timeZone, session.settings["datestyle"], session.settings["intervalstyle"]
+    )
+  }
+
+  func conversion(in present: SessionInfo) -> ConversionContext? {
+    var session = present
+    (session.timeZone, session.settings["datestyle"], session.settings["intervalstyle"]) = (
+      timeZone, dateStyle, intervalStyle
+    )
+    return session.conversion
+  }
+}
+
 extension SessionInfo {
+  /// Whether `plpgsql.extra_errors` asks for the check.
+  package func hasExtraError(_ check: String) -> Bool {
+    settings["plpgsql.extra_errors"].map { $0.lowercased() }.map { $0 == "all" || $0.contains(check) } == true
+  }
+
   /// How the session reads and prints values, without the catalog; nil if its time zone is unknown.
   var conversion: ConversionContext? {
     var context = ConversionContext(transactionTimestamp: transactionMicroseconds)

@@ -75,12 +75,12 @@ enum CatalogSignatures {
     pg_index_column_has_property regclass int4 text => bool stable pg_catalog_index_column_has_property
     pg_postmaster_start_time => timestamptz stable pg_catalog_start_time
     pg_stat_get_numscans oid => int8 stable 0
-    pg_stat_reset_single_table_counters oid => void volatile ''
-    pg_stat_reset => void volatile ''
+    pg_stat_reset_single_table_counters oid => void volatile pg_stat_reset
+    pg_stat_reset => void volatile pg_stat_reset
     pg_blocking_pids int4 => int4[] volatile pg_blocking_pids
     pg_stat_statements_reset => void volatile pg_stat_statements_reset
-    pg_is_wal_replay_paused => bool volatile 0
-    pg_get_function_arg_default oid int4 => text stable NULL
+    pg_is_wal_replay_paused => bool volatile pg_raise('55000', 'recovery is not in progress')
+    pg_get_function_arg_default oid int4 => text stable pg_catalog_get_argument_default
     """
 
 }

@@ -25,11 +25,12 @@ extension SessionNames {
     let isArray = text.hasSuffix("[]")
     guard let parts = try? RelationNames.parts(isArray ? String(text.dropLast(2)) : text) else { return nil }
     for schema in parts.count > 1 ? [parts[parts.count - 2]] : searchPath {
-      if let type = SQLType.named(parts[parts.count - 1]), type.isOfExtension,
-        image.extensions.values.contains(where: {
-          $0.name == type.extensionName && image.schemas[$0.schemaID]?.name == schema
+      if let named = SQLType.named(parts[parts.count - 1]), named.isOfExtension,
+        let installed = image.extensions.values.first(where: {
+          $0.name == named.extensionName && image.schemas[$0.schemaID]?.name == schema
         })
       {
+        let type = image.extensionType(named, in: installed.schemaID)
         return isArray ? type.arrayType : type
       }
       guard let id = image.schema(named: schema)?.id, let type = image.type(named: parts[parts.count - 1], in: id)

@@ -53,12 +53,9 @@ extension Planner {
       conversion.keepsValuesDistinct = true
       return conversion
     }
-    let value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
+    var value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
     try analyzer.refuseUseOfNames(in: value)
-    guard !value.contains(readsNames) else {
-      throw analyzer.unsupported(
-        "looking up the names of objects in ALTER COLUMN TYPE", hint: "Add a column, and fill it with UPDATE.")
-    }
+    value = refusingNames(in: value, analyzer)
     guard !value.needsComputeNode, !value.isVolatile else {
       throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
     }
@@ -77,6 +74,21 @@ extension Planner {
     let unchanged = try storageText(of: analyzer.writes.column(column - 1, of: id), columns, id, by: session)
     if storage != unchanged || !old.type.isStored(as: type) { conversion.storageExpression = storage }
     return conversion
+  }
+
+  /// Makes the operations that `readsNames` fail, unless their arrays and texts are empty.
+  private func refusingNames(in given: TypedExpression, _ analyzer: Analyzer) -> TypedExpression {
+    let value = given.mapChildren { refusingNames(in: $0, analyzer) }
+    guard readsNames(given) else { return value }
+    let tests = value.children.filter { $0.type.sqliteColumnType == "TEXT" }.map {
+      analyzer.typing.call(TypeResolver.rowFunction, [$0], .bool, .inline("(ifnull($1, '{}') = '{}')"))
+    }
+    let message =
+      "looking up the names of objects in ALTER COLUMN TYPE is not supported; add a column, and fill it with UPDATE"
+    let refusal = analyzer.typing.call(
+      TypeResolver.rowFunction, [], value.type, .inline("pg_raise('0A000', '\(message)')"))
+    return .caseWhen(
+      [.init(condition: analyzer.typing.conjunction(tests), result: value)], otherwise: refusal, value.type)
   }
 
   /// Whether the operation finds objects by their names within an array or a composite value. It would pass the compute node's
@@ -234,7 +246,9 @@ extension SQLType {
   fileprivate func staysDistinct(as other: SQLType) -> Bool {
     let integers = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
     if other.modifier < 0, [SQLType.text.oid, SQLType.varchar.oid].contains(other.oid), !other.isFolded {
-      return (integers + [SQLType.numeric, .uuid, .mysqlUUID, .date, .timestamp, .text, .varchar, .citext].map(\.oid))
+      return
+        (integers
+        + [SQLType.numeric, .uuid, .mysqlUUID, .date, .timestamp, .text, .varchar, .citext, .asciiCitext].map(\.oid))
         .contains(oid)
     }
     if integers.contains(oid) {

@@ -102,7 +102,9 @@ struct ComputedSearch: Sendable {
   /// Stands for a relation whose columns are the index's parts.
   private static let parts = -1
   /// Operands are computed without a session, and no setting affects these types.
-  private static let plainTypes = [SQLType.text, .varchar, .citext, .int2, .int4, .int8, .bytea, .uuid, .mysqlUUID].map(
+  private static let plainTypes = [
+    SQLType.text, .varchar, .citext, .asciiCitext, .int2, .int4, .int8, .bytea, .uuid, .mysqlUUID,
+  ].map(
     \.oid)
 
   private mutating func overParts(_ value: TypedExpression, _ index: IndexDefinition, _ id: Int, _ writer: SQLWriter)

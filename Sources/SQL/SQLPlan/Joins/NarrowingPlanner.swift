@@ -167,11 +167,12 @@ extension SQLType {
 extension MergeKey {
   init(_ key: SortKey, column: Int) {
     let type = key.expression.type
+    let named: [String?: KeyOrder.Comparison] = [
+      "PG_NUMERIC": .numeric, "PG_CITEXT": .lowercase, "NOCASE": .lowercaseASCII,
+    ]
     self.init(
       column: column, isDescending: key.isDescending, nullsFirst: key.nullsFirst,
-      comparison: type.sqliteCollation == "PG_NUMERIC"
-        ? .numeric
-        : type.sqliteCollation == "PG_CITEXT"
-          ? .lowercase : type.folding.map { .folded($0) } ?? (type.keepsBlanks ? .trimmed : .stored))
+      comparison: named[type.sqliteCollation] ?? type.folding.map { .folded($0) }
+        ?? (type.keepsBlanks ? .trimmed : .stored))
   }
 }

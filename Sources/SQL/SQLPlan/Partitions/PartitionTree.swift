@@ -143,7 +143,8 @@ extension PartitionTree.Node {
       return false
     }
     guard strategy != .hash, !isSplit else { return true }
-    let byBytes: [SQLType] = base.oid == type.oid ? [.citext, .timetz] : [.citext, .timetz, .numeric, .interval]
+    let byBytes: [SQLType] =
+      base.oid == type.oid ? [.citext, .asciiCitext, .timetz] : [.citext, .asciiCitext, .timetz, .numeric, .interval]
     return !byBytes.contains { $0.oid == base.oid }
   }
 

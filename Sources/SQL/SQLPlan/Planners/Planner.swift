@@ -68,19 +68,28 @@ package struct Planner: Sendable {
       : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
   }
 
+  /// See `Analyzer.isTransient`.
+  var runsTransientText: Bool { bodyAnalyzers == nil && session.variables?.ruleOwner == nil }
+
   /// The same for a statement without parts.
   func analyzePlan(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
     -> AnalyzedStatement
   {
     var (needsSteps, variableUses, changing) = (false, VariableUses(), ChangingValues())
-    var frozenVariables = FrozenReads()
+    var (frozenVariables, parameterTypes) = (FrozenReads(), parameterTypes)
     func attempt(byRow: Bool, isStepwise: Bool = false) throws(SQLError) -> AnalyzedStatement {
       earlierRows?.beginAnalysis()
       let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
       (analyzer.isStepwise, analyzer.changing, analyzer.frozenReads) = (isStepwise, changing, frozenVariables)
       defer { (needsSteps, variableUses) = (analyzer.needsSteps, analyzer.variableUses) }
+      analyzer.isTransient = runsTransientText
       if bodyAnalyzers != nil { (analyzer.resolvedNames, analyzer.readLiterals) = (ResolvedNames(), []) }
       let analyzed = try analyze(statement, analyzer, byRow: byRow)
+      if !analyzer.trimmedParameters.isEmpty {
+        parameterTypes += analyzer.parameterTypes.dropFirst(parameterTypes.count).map { _ in .unknown }
+        for number in analyzer.trimmedParameters { parameterTypes[number - 1] = analyzer.parameterTypes[number - 1] }
+        return try attempt(byRow: byRow, isStepwise: isStepwise)
+      }
       bodyAnalyzers?.all.append(analyzer)
       if analyzed.command == .insert, !analyzed.plan.insertsOneRow,
         analyzed.dependencies.advancedSequences.contains(where: { !analyzer.readSequences.isDisjoint(with: [$0, nil]) })

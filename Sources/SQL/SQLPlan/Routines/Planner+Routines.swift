@@ -28,7 +28,7 @@ extension Planner {
   /// - Parameter target: the type that it is converted to, by way of its text if there is no cast.
   package func expression(_ tree: Statement, as target: SQLType?) throws(SQLError) -> RoutineExpression? {
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
-    analyzer.mysql = tree.mysqlMode
+    (analyzer.mysql, analyzer.isTransient) = (tree.mysqlMode, runsTransientText)
     var value: TypedExpression
     if case .update(let update) = tree, let whole = try analyzer.expressions.variable([Program.assignedName]),
       let item = update.assignments.first

@@ -19,6 +19,8 @@ package struct RoutineVariables: Sendable, Hashable {
   package var isBound = false
   /// See `Image.formerFunctionLevel(of:)`.
   package var formerFunctionLevel: UInt32?
+  /// nil: date and time literals follow the session's present settings.
+  package var literalSettings: LiteralSettings?
   /// In MySQL's dialect: the declared types by slot, and the table of a trigger's NEW and OLD.
   package var declaredTypes: [MySQLType?] = []
   package var rowTable: ObjectID?
@@ -40,6 +42,7 @@ package struct RoutineVariables: Sendable, Hashable {
       && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
       && left.fieldTypes == right.fieldTypes
       && left.formerFunctionLevel == right.formerFunctionLevel && left.collation == right.collation
+      && left.literalSettings == right.literalSettings
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
   }
 

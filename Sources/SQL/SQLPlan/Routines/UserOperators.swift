@@ -99,30 +99,117 @@ struct UserOperators: AnalyzerPart {
     -> TypedExpression?
   {
     guard let (function, chosen) = best(name, operands.map(\.type)) else {
-      if operands.count == 2, case (.row, .row) = (operands[0], operands[1]) {
-        try refuse(name, operands[0], [operands[1]], at: location)
-      }
-      return nil
+      guard operands.count == 2, case (.row, .row) = (operands[0], operands[1]) else { return nil }
+      return try implied(name, operands[0], operands[1], at: location)
     }
     expressions.noteCall(of: function, at: name.count > 1 ? -1 : location)
     return try expressions.value(
       of: expressions.bind(function, operands, to: Array(operands.indices), chosen, at: location), at: location)
   }
 
-  /// For IN, BETWEEN and the like, which can use only built-in operators. Throws 0A000 if PostgreSQL would choose another one.
-  func refuse(_ name: QualifiedName, _ left: TypedExpression, _ others: [TypedExpression], at location: SourceLocation)
-    throws(SQLError)
+  /// Whether PostgreSQL would choose an operator of users for one of these comparisons, which IN, BETWEEN or the like implies.
+  ///
+  /// - Throws: 0A000 in a definition, whose text has no place for the operator's schema, and for rows.
+  func apply(_ name: QualifiedName, _ left: TypedExpression, _ others: [TypedExpression], at location: SourceLocation)
+    throws(SQLError) -> Bool
   {
-    guard !defined(name).isEmpty else { return }
-    for right in others {
-      if case .row(let lefts) = left, case .row(let rights) = right {
-        for (one, other) in zip(lefts, rights) { try refuse(name, one, [other], at: location) }
-      } else if let (function, _) = best(name, Self.typingLiterals([left.type, right.type])) {
-        throw unsupported(
-          "the user-defined operator \(function.name) in this kind of expression", at: location,
-          hint: "Write each comparison as a \(function.name) b.")
+    guard !defined(name).isEmpty else { return false }
+    func function(_ left: TypedExpression, _ right: TypedExpression) -> FunctionDefinition? {
+      guard case .row(let lefts) = left, case .row(let rights) = right else {
+        return best(name, Self.typingLiterals([left.type, right.type]))?.0
       }
+      return zip(lefts, rights).compactMap(function).first
     }
+    guard let found = others.compactMap({ function(left, $0) }).first else { return false }
+    guard analyzer.isTransient, !left.isRowConstructor else {
+      throw unsupported(
+        "the user-defined operator \(found.name) in this kind of expression", at: location,
+        hint: "Write each comparison as a \(found.name) b.")
+    }
+    return true
+  }
+
+  /// Such a comparison; nil if its operator is built in.
+  func implied(_ name: QualifiedName, _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation)
+    throws(SQLError) -> TypedExpression?
+  {
+    guard try apply(name, left, [right], at: location), let test = try call(name, [left, right], at: location) else {
+      return nil
+    }
+    return try typing.coerceToBoolean(test, clause: "a comparison", at: location)
+  }
+
+  /// The same with any operator.
+  func comparison(
+    _ name: QualifiedName, _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation,
+    places: [SourceLocation] = []
+  ) throws(SQLError) -> TypedExpression {
+    if let test = try implied(name, left, right, at: location) { return test }
+    return try typing.operatorCall(name, left, right, at: location, places: places)
+  }
+
+  /// IS DISTINCT FROM; nil if its operator is built in.
+  func distinct(_ left: TypedExpression, _ right: TypedExpression, isNegated: Bool, at location: SourceLocation)
+    throws(SQLError) -> TypedExpression?
+  {
+    guard let equal = try implied(["="], left, right, at: location) else { return nil }
+    let nulls = [left, right].map { TypedExpression.isNull($0, isNegated: false) }
+    let same = TypedExpression.caseWhen([.init(condition: .or(nulls), result: .and(nulls))], otherwise: equal, .bool)
+    return isNegated ? same : .not(same)
+  }
+
+  /// ANY or ALL over the rows of a query, as `true = ANY (SELECT value operator item FROM query)`.
+  func quantified(
+    _ name: QualifiedName, isAll: Bool, _ value: TypedExpression, _ query: Query, at location: SourceLocation
+  )
+    throws(SQLError) -> TypedExpression
+  {
+    try quantified(name, isAll: isAll, value, over: analyzer.rangeTable.add(query, name: "items"), at: location)
+  }
+
+  /// The same over the elements of an array.
+  func quantified(
+    _ name: QualifiedName, isAll: Bool, _ value: TypedExpression, array given: TypedExpression,
+    at location: SourceLocation
+  )
+    throws(SQLError) -> TypedExpression
+  {
+    let array =
+      try given.type.isArray
+      ? given : typing.coerce(given, to: value.type.base.arrayType ?? .textArray, .implicit, at: location)
+    if let items = try expressions.constantItems(array), !items.isEmpty {
+      let tests = try items.map { item throws(SQLError) in try comparison(name, value, item, at: location) }
+      return isAll ? typing.conjunction(tests) : typing.disjunction(tests)
+    }
+    let function = analyzer.setFunction(.elements(array), of: array.type.elementType?.withoutDomain ?? .text)
+    let items = analyzer.rangeTable.add(
+      RangeTable.Entry(
+        name: "items", columns: [.init(name: "item", type: function.type)], source: .setFunction(function)))
+    return try typing.unless(
+      .isNull(array, isNegated: false), quantified(name, isAll: isAll, value, over: items, at: location))
+  }
+
+  private func quantified(
+    _ name: QualifiedName, isAll: Bool, _ value: TypedExpression, over items: Int, at location: SourceLocation
+  )
+    throws(SQLError) -> TypedExpression
+  {
+    guard !value.isVolatile,
+      !value.contains({
+        switch $0 {
+        case .aggregate, .window: true
+        default: false
+        }
+      })
+    else {
+      throw unsupported("ANY or ALL with a user-defined operator and an aggregate or a volatile operand", at: location)
+    }
+    let test = try comparison(name, value, analyzer.writes.column(0, of: items), at: location)
+    let equality = try typing.operatorCandidate("=", .bool, .bool, at: location).signature
+    return .subquery(
+      TypedSubquery(
+        kind: .compare([.constant(.boolean(true), .bool)], [equality], isAll: isAll),
+        query: Query(Select(targets: [test], from: [.relation(items)]))))
   }
 
   /// A literal is first taken to have the other operand's type.

@@ -8,9 +8,10 @@ struct RowMentions {
   /// NEW alone may also be the name of a column, so it never counts as a further read.
   private var namesWholeRow = false
 
-  init(_ statements: [Statement]) {
+  /// - Parameter trees: statements or expressions.
+  init(_ trees: [Any]) {
     // Reflection reaches every kind of node.
-    var pending: [Any] = statements
+    var pending = trees
     while let node = pending.popLast() {
       switch node as? Expression {
       case .column(let name, let isStar, _): note(name, isStar: isStar)

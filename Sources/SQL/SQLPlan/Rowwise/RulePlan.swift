@@ -8,7 +8,7 @@ package struct RulePlan: Sendable {
   package struct Command: Sendable {
     package var ruleID: ObjectID
     package var text: String
-    /// How often it reads each of the `volatileColumns`.
+    /// How often it reads each column of NEW.
     package var reads: [Int: Int]
     package var rows = Rows.inserted
   }
@@ -21,7 +21,7 @@ package struct RulePlan: Sendable {
   }
 
   package var commands: [Command] = []
-  /// By rule: how often its condition reads each of the `volatileColumns`.
+  /// By rule: how often its condition reads each column of NEW.
   package var conditionReads: [ObjectID: [Int: Int]] = [:]
   /// The columns of NEW whose value is computed only where it is read.
   package var volatileColumns: Set<Int> = []

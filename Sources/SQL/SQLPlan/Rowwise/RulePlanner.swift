@@ -76,7 +76,7 @@ struct RulePlanner {
   ) throws(SQLError) -> RulePlan {
     var plan = RulePlan(volatileColumns: volatileColumns)
     // Most writes need not know what their rules read.
-    let isNeeded = needsRowNames || !volatileColumns.isEmpty || table.columns.contains(where: \.isGenerated)
+    let isNeeded = needsRowNames || analyzer.variables?.joinsRuleRows == true || !volatileColumns.isEmpty || table.columns.contains(where: \.isGenerated)
     func mentions(in text: String) throws(SQLError) -> RowMentions {
       RowMentions(isNeeded ? try analyzer.planner.parse(text).map(\.statement) : [])
     }
@@ -95,7 +95,7 @@ struct RulePlanner {
     }
     func reads(_ mentions: RowMentions) -> [Int: Int] {
       var counts: [Int: Int] = [:]
-      for column in volatileColumns {
+      for column in table.columns.indices {
         let readers = [column] + plan.generated.filter { $0.sources.contains(column) }.map(\.column)
         counts[column] = readers.reduce(0) { $0 + mentions.count(ofNew: table.columns[$1].name) }
       }
@@ -108,6 +108,40 @@ struct RulePlanner {
       plan.commands.append(.init(ruleID: rule, text: text, reads: reads(own), rows: rows))
     }
     return plan
+  }
+}
+
+extension RulePlan.Command {
+  /// Its `reads` within a command of a further rule, into which PostgreSQL copies each of its values as often as that one reads it.
+  ///
+  /// - Parameters:
+  ///   - statement: the command's tree, which writes to `target`.
+  ///   - table: the table of its own rule.
+  package func reads(
+    within further: [Int: Int], _ statement: Statement, target: TableDefinition, table: TableDefinition
+  ) -> [Int: Int] {
+    var values: [(column: String, value: Expression)] = []
+    if case .update(let update) = statement {
+      values = update.assignments.filter { $0.targets.count == 1 }.map { ($0.targets[0].column, $0.value) }
+    } else if case .insert(let insert) = statement, case .query(let source) = insert.source {
+      // A SELECT or a list of several rows is computed as a whole.
+      let row = (source.plainValues?.count == 1 ? source.plainValues?[0] ?? [] : []).flatMap { value -> [Expression] in
+        guard case .column(let name, true, _) = value, name == ["new"] || name == ["old"] else { return [value] }
+        return table.declaredColumns.map { .column(name + [$0.name], isStar: false, location: -1) }
+      }
+      values = Array(
+        zip(insert.columns.isEmpty ? target.declaredColumns.map(\.name) : insert.columns.map(\.column), row))
+    }
+    var counts = reads
+    for (name, value) in values {
+      guard let number = target.columnNumber(name) else { continue }
+      let mentions = RowMentions([value])
+      for column in reads.keys {
+        counts[column]? +=
+          mentions.count(ofNew: table.columns[column].name) * (further[number - 1, default: 0] - 1)
+      }
+    }
+    return counts.filter { $0.value > 0 }
   }
 }
 

@@ -15,15 +15,23 @@ extension SQLWriter {
     if let (relation, keys, query) = operands(call, of: ["@@", "@@@"], [0, 1], .lexemes) {
       return (relation, try rows(relation, [keys], matching: "pg_search_lexemes(\(try expression(query)))"))
     }
-    if let (relation, keys, pattern) = operands(call, of: ["~~", "~~*"], [0], .trigrams) {
-      return (relation, try rows(relation, [keys], matching: "pg_search_pattern(\(try expression(pattern)))"))
+    if let lookup = try trigramLookup(call, .trigrams) { return lookup }
+    return try trigramLookup(call, .asciiTrigrams)
+  }
+
+  private mutating func trigramLookup(_ call: TypedExpression.Call, _ kind: KeyTable.Kind) throws(SQLError) -> (
+    relation: Int, text: SQLText
+  )? {
+    func letters(_ text: SQLText) -> SQLText { kind == .trigrams ? text : "pg_ascii_only(\(text))" }
+    if let (relation, keys, pattern) = operands(call, of: ["~~", "~~*"], [0], kind) {
+      return (relation, try rows(relation, [keys], matching: "pg_search_pattern(\(letters(try expression(pattern))))"))
     }
     guard let (columns, measure) = Self.similarities[call.signature.name],
-      let (relation, keys, text) = operands(call, of: [call.signature.name], columns, .trigrams)
+      let (relation, keys, text) = operands(call, of: [call.signature.name], columns, kind)
     else { return nil }
     // A similar text has at least that share of the wanted trigrams. The margin covers rounding.
     let (wanted, share): (SQLText, SQLText) = (
-      "pg_index_trigrams(\(try expression(text)))", "pg_similarity_threshold(\(measure))"
+      "pg_index_trigrams(\(letters(try expression(text))))", "pg_similarity_threshold(\(measure))"
     )
     let found: SQLText =
       "SELECT p1 FROM \(keyTable(relation, keys)) WHERE k IN (SELECT value FROM json_each(\(wanted))) "

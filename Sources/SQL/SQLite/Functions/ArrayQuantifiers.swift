@@ -9,7 +9,19 @@ enum ArrayQuantifiers {
     ScalarFunction("pg_all", 5, isStrict: false) { a, context throws(SQLError) in
       try quantify(a, context, isAny: false)
     },
+    // These prepare the operands for a collation.
+    ScalarFunction("pg_prefix_elements", 2) { a, _ throws(SQLError) in try mapped(a.text(0)) { a.text(1) + $0 } },
+    ScalarFunction("pg_folded_elements", 2) { a, _ throws(SQLError) in try mapped(a.text(0), collation(a).key) },
+    ScalarFunction("pg_folded_text", 2) { a, _ in .text(collation(a).key(a.text(0))) },
   ]
+
+  private static func collation(_ a: SQLiteArguments) -> TextCollation {
+    TextCollation(oid: UInt16(clamping: a.integer(1)))
+  }
+
+  private static func mapped(_ array: String, _ change: (String) -> String) throws(SQLError) -> StoredValue {
+    .text(ArrayText.text(try ArrayText.parse(array).texts.map { $0.map(change) }))
+  }
 
   private static func quantify(
     _ a: SQLiteArguments, _ context: SessionContext, isAny: Bool

@@ -223,7 +223,7 @@ enum DateTimeScalarFunctions {
   /// A zone by abbreviation, full name or definition.
   /// - Throws: 22023.
   static func zone(_ name: String, _ context: SessionContext) throws(SQLError) -> TimeZoneRule {
-    if case .fixed(let seconds, _) = ZoneAbbreviation.named(name.lowercased()) {
+    if case .fixed(let seconds, _) = ZoneAbbreviation.named(name.lowercased(), in: context.conversion.modes) {
       return TimeZoneRule(offsetSeconds: seconds)
     }
     guard let zone = context.conversion.zone(named: name) else {

@@ -18,6 +18,8 @@ enum SessionFunctions {
     session("current_schema") { .optional($0.searchPath.first) },
     session("version") { .text($0.version) },
     session("backend_pid") { .integer(Int64($0.backendProcessID)) },
+    // A compute node replaces these three.
+    session("client_address") { _ in .null }, session("server_address") { _ in .null },
     session("txid_current") { .integer($0.transactionID) },
     session("gen_random_uuid", isDeterministic: false) { _ in .blob(randomUUID()) },
     ScalarFunction("pg_current_schemas", 1) { a, context throws(SQLError) in

@@ -225,6 +225,10 @@ enum TextSearchFunctions {
     ScalarFunction("pg_similarity_threshold", 1) { a, context in
       .real(context.conversion.search.threshold(Int(a.integer(0))))
     },
+    // Under LC_CTYPE `C`, other characters separate words.
+    ScalarFunction("pg_ascii_only", 1) { a, _ in
+      .text(String(decoding: a.text(0).utf8.map { $0 < 0x80 ? $0 : UInt8(ascii: " ") }, as: UTF8.self))
+    },
     ScalarFunction("pg_trigrams", 1) { a, _ in .text(ArrayText.text(Trigrams(a.text(0)).texts)) },
   ]
 

@@ -83,7 +83,7 @@ struct DefinitionText: CatalogPart {
     let options = index.options
     let parts = index.parts.enumerated().map { place, part in
       var text = keyText(part, table, isPretty: isPretty)
-      if let name = part.operatorClass { text += " " + Quoting.name(name) }
+      if let name = part.shownOperatorClass { text += " " + Quoting.name(name) }
       if part.isDescending { text += " DESC" }
       if part.nullsFirst != part.isDescending { text += part.nullsFirst ? " NULLS FIRST" : " NULLS LAST" }
       return asConstraint ? "\(text) WITH \(options.exclusion[place])" : text

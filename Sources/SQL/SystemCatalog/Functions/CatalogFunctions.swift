@@ -110,6 +110,11 @@ package enum CatalogFunctions {
     },
     "pg_catalog_get_function_arguments": { view, arguments in parameters(oid(arguments), view, withDefaults: true) },
     "pg_catalog_get_function_identity": { view, arguments in parameters(oid(arguments), view, withDefaults: false) },
+    "pg_catalog_get_argument_default": { view, arguments in
+      let all = view.names.routine(oid(arguments))?.arguments ?? []
+      let argument = zip(all, Int64(1)...).first { $1 == arguments[1].integerValue }?.0
+      return text(argument?.defaultExpression.map { RegisteredNames.text($0, view.names) })
+    },
     "pg_catalog_get_functiondef": { view, arguments in
       text(view.names.routine(oid(arguments)).map(DefinitionText(view).definition))
     },

@@ -121,7 +121,7 @@ package struct CatalogDependencies: CatalogPart {
   /// Dumps leave these out: CREATE EXTENSION makes them.
   private func typesOfExtensions() -> [CatalogRow] {
     image.extensions.values.sorted { $0.id < $1.id }.flatMap { installed in
-      TypeTable.entries.filter { $0.elementOID == 0 && SQLType(oid: $0.oid).extensionName == installed.name }.map {
+      TypeTable.entries.filter { $0.elementOID == 0 && image.belongs(SQLType(oid: $0.oid), to: installed) }.map {
         row((CatalogOID.typeCatalog, $0.oid, 0), on: (CatalogOID.extensionCatalog, installed.id.rawValue, 0), "e")
       }
     }

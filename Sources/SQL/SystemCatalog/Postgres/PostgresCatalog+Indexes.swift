@@ -27,7 +27,7 @@ extension PostgresCatalog {
         "indcollation": .text(types.map { String(Self.collation(of: $0)) }.joined(separator: " ")),
         "indclass": .text(
           zip(index.parts, types).map {
-            String(SystemOperatorClass.oid($0.operatorClass, index.options.method, of: $1))
+            String(SystemOperatorClass.oid($0.shownOperatorClass, index.options.method, of: $1))
           }.joined(separator: " ")),
         "indoption": .text(options.map(String.init).joined(separator: " ")),
         "indexprs": expressions.isEmpty ? .null : .text(expressions.map(\.shown).joined(separator: ", ")),

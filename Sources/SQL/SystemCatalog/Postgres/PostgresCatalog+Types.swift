@@ -13,7 +13,9 @@ extension PostgresCatalog {
   func lists(types: [UInt32]) -> Bool {
     types.allSatisfy { oid in
       guard let entry = TypeTable.entry(oid: oid), SQLType(oid: oid).forClients.oid == oid else { return false }
-      return SQLType(oid: entry.oid).extensionName.map(image.hasExtension) ?? true
+      let type = SQLType(oid: entry.oid)
+      return !type.isOfExtension
+        || image.extensions.values.contains { image.schemas[$0.schemaID] != nil && image.belongs(type, to: $0) }
     }
   }
 
@@ -94,7 +96,7 @@ extension PostgresCatalog {
       if let array = described.arrayType { rows.append(typeRow(array, type.schemaID, type.ownerID)) }
     }
     for installed in image.extensions.values.sorted(by: { $0.id < $1.id }) {
-      rows += TypeTable.entries.map { SQLType(oid: $0.oid) }.filter { $0.extensionName == installed.name }.map {
+      rows += TypeTable.entries.map { SQLType(oid: $0.oid) }.filter { image.belongs($0, to: installed) }.map {
         typeRow($0, installed.schemaID, installed.ownerID)
       }
     }

@@ -62,6 +62,7 @@ struct SystemOperatorClass: Sendable {
   /// The type, and those whose classes serve it too.
   private static func candidates(_ type: SQLType) -> [UInt32] {
     if type.oid == SQLType.varchar.oid { return [SQLType.text.oid] }
+    if type.isCitext { return [SQLType.citext.oid] }
     if type.isArray { return [type.oid, SQLType.anyarray.oid] }
     if type.isRegistered { return [type.oid, SQLType.oid.oid] }
     return [type.oid] + [type.entry?.typtype == "e" ? TypeTable.entry(name: "anyenum")?.oid : nil].compactMap(\.self)

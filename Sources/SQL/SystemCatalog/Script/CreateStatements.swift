@@ -107,7 +107,9 @@ struct CreateStatements: CatalogPart {
     guard type == type.forClients else { return "pg_catalog.\(type.entry?.name ?? "")" }
     // Only the modifier tells MySQL's BIGINT UNSIGNED from `bigint`.
     guard type != .unsignedBigint else { return "pg_catalog.int8(\(type.modifier))" }
-    return names.name(ofType: image.described(type))
+    // `character` would mean `character(1)`.
+    let hasNoLength = (type.elementType ?? type).oid == SQLType.bpchar.oid && type.modifier < 0
+    return (hasNoLength ? type.isArray ? "bpchar[]" : "bpchar" : names.name(ofType: image.described(type)))
       + (type.collation.map { $0 == .standard ? "" : " COLLATE " + Quoting.name($0.name) } ?? "")
   }
 

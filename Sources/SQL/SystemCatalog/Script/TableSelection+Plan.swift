@@ -99,7 +99,7 @@ extension TableSelection {
       let queried = image.materializedViews[table.id]?.dependencies ?? []
       return parents + queried + table.foreignKeys.map(\.referencedTableID) + definers(table.columns.map(\.type))
     case .index(let index):
-      let classes = SystemOperatorClass.all.filter { index.parts.map(\.operatorClass).contains($0.name) }
+      let classes = SystemOperatorClass.all.filter { index.parts.map(\.shownOperatorClass).contains($0.name) }
       return extensions([index.options.method, "btree_" + index.options.method] + classes.map(\.extensionName))
     case .function(let function):
       // A body is stored as it was written, so its calls may lack their schemas.

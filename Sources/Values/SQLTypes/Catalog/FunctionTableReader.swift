@@ -23,7 +23,7 @@ package enum FunctionTableReader {
   /// The functions behind casts, callable by the name of the target type: `float8(x)`.
   private static func castFunctions(besides known: [FunctionSignature]) -> [FunctionSignature] {
     let taken = Set(known.filter { $0.argumentTypes.count == 1 }.map { [$0.name, String($0.argumentTypes[0].oid)] })
-    return standardCasts().compactMap { cast in
+    return listedCasts().compactMap { cast in
       guard !cast.isBinaryCoercible, !cast.target.isRegistered, cast.target != .regconfig,
         cast.target != .regdictionary, !cast.target.isArray, cast.target != .oid, cast.target.entry?.typtype != "m",
         let name = cast.target.entry?.name,
@@ -35,8 +35,18 @@ package enum FunctionTableReader {
     }
   }
 
-  /// The entries of the cast table: `source target context implementation`, `=` for binary-coercible.
   static func standardCasts() -> [CastSignature] {
+    let listed = listedCasts()
+    return listed
+      + listed.filter { $0.source.isCitext || $0.target.isCitext }.map {
+        CastSignature(
+          source: $0.source.withASCIILetters, target: $0.target.withASCIILetters, context: $0.context,
+          implementation: $0.implementation, isBinaryCoercible: $0.isBinaryCoercible)
+      }
+  }
+
+  /// The entries of the cast table: `source target context implementation`, `=` for binary-coercible.
+  private static func listedCasts() -> [CastSignature] {
     (CastTable.casts + "\n" + MoreTypesTable.casts).split(separator: "\n").filter { !$0.hasPrefix("--") }.map { line in
       let words = line.split(separator: " ", maxSplits: 3).map(String.init)
       precondition(words.count == 4, "cast table: \(line)")

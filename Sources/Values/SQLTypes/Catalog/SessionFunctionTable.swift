@@ -21,8 +21,8 @@ enum SessionFunctionTable {
     num_nulls any... => int4 nonstrict pg_num_nulls
     num_nonnulls any... => int4 nonstrict pg_num_nonnulls
     pg_column_size any => int4 stable typed pg_column_size
-    inet_client_addr => text stable nonstrict NULL
-    inet_server_addr => text stable nonstrict NULL
+    inet_client_addr => inet stable pg_client_address
+    inet_server_addr => inet stable pg_server_address
     pg_is_in_recovery => bool stable 0
     """
 }

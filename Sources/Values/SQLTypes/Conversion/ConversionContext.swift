@@ -164,7 +164,7 @@ package struct ConversionContext: Sendable {
   package func offsetSeconds(ofZone name: String, at wallClock: Int64, isInstant: Bool) throws(SQLError) -> Int {
     let abbreviation = lowercaseASCII(name)
     var zoneName = name
-    switch ZoneAbbreviation.named(abbreviation) {
+    switch ZoneAbbreviation.named(abbreviation, in: modes) {
     case .fixed(let seconds, _): return seconds
     case .varying(let zone): zoneName = zone
     case nil: break

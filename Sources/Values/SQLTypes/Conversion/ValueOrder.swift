@@ -51,6 +51,7 @@ package enum ValueOrder {
       return JSONValue.compareBytes(
         CharacterLength.trimmingTrailingBlanks(left), CharacterLength.trimmingTrailingBlanks(right))
     }
+    if oid == SQLType.asciiCitext.oid { return JSONValue.compareBytes(lowercaseASCII(left), lowercaseASCII(right)) }
     if oid == SQLType.citext.oid {
       return JSONValue.compareBytes(TextFunctions.lower(left), TextFunctions.lower(right))
     }

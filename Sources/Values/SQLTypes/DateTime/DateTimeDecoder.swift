@@ -160,7 +160,9 @@ struct DateTimeDecoder {
 
   private mutating func takeWord(_ token: DateTimeToken, _ index: Int) throws(DateTimeFailure) -> Fields? {
     let text = token.text
-    if let abbreviation = ZoneAbbreviation.named(text) { return try setAbbreviation(abbreviation, text) }
+    if let abbreviation = ZoneAbbreviation.named(text, in: context.modes) {
+      return try setAbbreviation(abbreviation, text)
+    }
     guard let word = DateTimeWords.word(text) else {
       // It may be the full name of a zone, without punctuation.
       guard let rule = context.zone(named: text) else {

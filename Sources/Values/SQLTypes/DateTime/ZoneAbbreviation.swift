@@ -1,4 +1,4 @@
-/// Time zone abbreviations: PostgreSQL's default set (manual, appendix B.4).
+/// Time zone abbreviations: PostgreSQL's three sets (manual, appendix B.4).
 package enum ZoneAbbreviation: Sendable {
   /// A fixed offset, in seconds east of UTC.
   case fixed(Int, isDaylightSaving: Bool)
@@ -6,10 +6,19 @@ package enum ZoneAbbreviation: Sendable {
   case varying(zone: String)
 
   /// The meaning of an abbreviation in lower case, nil for an unknown one.
-  package static func named(_ name: String) -> ZoneAbbreviation? { known[name] }
+  package static func named(_ name: String, in modes: SessionModes) -> ZoneAbbreviation? {
+    overrides(in: modes)[name].map { .fixed($0, isDaylightSaving: false) } ?? known[name]
+  }
 
   /// All abbreviations in lower case, sorted.
-  package static var names: [String] { known.keys.sorted() }
+  package static func names(in modes: SessionModes) -> [String] {
+    Set(known.keys).union(overrides(in: modes).keys).sorted()
+  }
+
+  private static func overrides(in modes: SessionModes) -> [String: Int] {
+    guard modes.contains(.australianZones) else { return modes.contains(.indianZones) ? ["ist": 19_800] : [:] }
+    return ["cst": 34_200, "east": 36_000, "est": 36_000, "sast": 34_200, "sat": 34_200, "wst": 28_800]
+  }
 
   /// Full names of zones that are single words: valid in a date, although not every context can look them up.
   static let plainZones: Set<String> = [

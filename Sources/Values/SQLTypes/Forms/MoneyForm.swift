@@ -3,8 +3,7 @@ struct MoneyForm: TypeForm {
   var storedType: SQLType { .int8 }
 
   func parse(_ text: String, _ context: ConversionContext) throws(SQLError) -> StoredValue {
-    // Dumps have the format of the locale C, which no other locale reads as another amount.
-    if context.modes.contains(.otherMoney), (try? parse(text, .standard)).map({ self.text($0, context) }) != text {
+    if context.modes.contains(.otherMoney), !meansSame(text, in: context.modes) {
       try context.modes.refuse(.otherMoney, "reading money")
     }
     func isPartOfNumber(_ byte: UInt8) -> Bool {
@@ -27,6 +26,14 @@ struct MoneyForm: TypeForm {
       throw SQLError(.numericValueOutOfRange, "value \"\(text)\" is out of range for type money")
     }
     return .integer(value)
+  }
+
+  /// Whether the session's locale cannot read another amount than the locale C does.
+  private func meansSame(_ text: String, in modes: SessionModes) -> Bool {
+    let marks = modes.contains(.moneyWithPoint) ? "-." : "-"
+    if modes.contains(.moneyInCents), text.utf8.allSatisfy({ isDigit($0) || marks.utf8.contains($0) }) { return true }
+    // Dumps have the format of the locale C.
+    return (try? parse(text, .standard)).map { self.text($0, .standard) } == text
   }
 
   func text(_ value: StoredValue, _ context: ConversionContext) -> String {

@@ -84,26 +84,28 @@ package indirect enum JSONValue: Sendable, Hashable {
   }
 
   /// -1, 0, 1 in jsonb's order: object, array, boolean, number, string, null. Single values are above an empty array.
-  package func compare(_ other: JSONValue) -> Int {
+  ///
+  /// - Parameter language: orders strings and keys; nil: by code point.
+  package func compare(_ other: JSONValue, language: ((String, String) -> Int)? = nil) -> Int {
     if case .array(let elements) = self, elements.isEmpty, other.rank < rank { return -1 }
     if case .array(let elements) = other, elements.isEmpty, rank < other.rank { return 1 }
-    return compare(other, forIndex: false)
+    return compare(other, forIndex: false, language)
   }
 
   /// The order in indexes of stored tables: keys by length first, and empty arrays before everything else. Equality is
   /// the same.
-  package func compareForIndex(_ other: JSONValue) -> Int { compare(other, forIndex: true) }
+  package func compareForIndex(_ other: JSONValue) -> Int { compare(other, forIndex: true, nil) }
 
-  private func compare(_ other: JSONValue, forIndex: Bool) -> Int {
+  private func compare(_ other: JSONValue, forIndex: Bool, _ language: ((String, String) -> Int)?) -> Int {
     switch (self, other) {
     case (.null, .null): return 0
     case (.boolean(let left), .boolean(let right)): return left == right ? 0 : left ? 1 : -1
     case (.number(let left), .number(let right)): return left.compare(right)
-    case (.string(let left), .string(let right)): return JSONValue.compareBytes(left, right)
+    case (.string(let left), .string(let right)): return language?(left, right) ?? JSONValue.compareBytes(left, right)
     case (.array(let left), .array(let right)):
       if left.count != right.count { return left.count < right.count ? -1 : 1 }
       for (first, second) in zip(left, right) {
-        let order = first.compare(second, forIndex: forIndex)
+        let order = first.compare(second, forIndex: forIndex, language)
         if order != 0 { return order }
       }
       return 0
@@ -111,9 +113,9 @@ package indirect enum JSONValue: Sendable, Hashable {
       if left.count != right.count { return left.count < right.count ? -1 : 1 }
       for (first, second) in zip(left, right) {
         let compareKeys = forIndex ? JSONValue.compareKeys : JSONValue.compareBytes
-        let keys = compareKeys(first.key, second.key)
+        let keys = language?(first.key, second.key) ?? compareKeys(first.key, second.key)
         if keys != 0 { return keys }
-        let order = first.value.compare(second.value, forIndex: forIndex)
+        let order = first.value.compare(second.value, forIndex: forIndex, language)
         if order != 0 { return order }
       }
       return 0

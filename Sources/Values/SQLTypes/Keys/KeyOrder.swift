@@ -6,6 +6,7 @@ package enum KeyOrder {
     case numeric
     /// Texts without regard to letter case.
     case lowercase
+    case lowercaseASCII
     /// Texts without their trailing blanks.
     case trimmed
     case folded(TextCollation)
@@ -16,6 +17,8 @@ package enum KeyOrder {
     switch (comparison, left, right) {
     case (.lowercase, .text(let left), .text(let right)):
       compare(.text(TextFunctions.lower(left)), .text(TextFunctions.lower(right)), isNumeric: false)
+    case (.lowercaseASCII, _, _):
+      compare(normalized(left, .asciiCitext), normalized(right, .asciiCitext), isNumeric: false)
     case (.trimmed, _, _): compare(normalized(left, .bpchar), normalized(right, .bpchar), isNumeric: false)
     case (.folded(let collation), .text(let left), .text(let right)):
       compare(.text(collation.key(left)), .text(collation.key(right)), isNumeric: false)
@@ -43,6 +46,7 @@ package enum KeyOrder {
     case (.text(let text), _) where type.isFolded: return .text(type.folding?.equalityKey(text) ?? text)
     case (.text(let text), SQLType.bpchar.oid): return .text(CharacterLength.trimmingTrailingBlanks(text))
     case (.text(let text), SQLType.citext.oid): return .text(TextFunctions.lower(text))
+    case (.text(let text), SQLType.asciiCitext.oid): return .text(lowercaseASCII(text))
     case (.text(let text), SQLType.numeric.oid): return .text(normalizedDecimal(text))
     case (.text(let text), SQLType.jsonb.oid): return .text(normalizedDocument(text))
     case (.blob(let bytes), SQLType.interval.oid):

@@ -150,7 +150,7 @@ extension SQLType {
   /// Whether a language cannot just compare its stored texts.
   package var isOrderedByParts: Bool {
     let type = withoutDomain
-    return type.isArray || type.composite != nil || type.keepsBlanks || type.oid == SQLType.citext.oid
+    return type.isArray || type.composite != nil || type.keepsBlanks || type.isCitext || type.oid == SQLType.jsonb.oid
   }
 
   /// The collations of the texts that a value consists of: one for an array, and one for each such field.
@@ -162,6 +162,14 @@ extension SQLType {
     return type == .name ? [.binary] : type.category == .string || type == .unknown ? [own] : []
   }
 
+  /// Whether it is `jsonb`, or has such a part.
+  package var holdsDocuments: Bool { hasPart { $0.oid == SQLType.jsonb.oid } }
+
+  /// The `textCollations`, then the database's for the strings in `jsonb` values.
+  package func orderCollations(default outer: TextCollation) -> [TextCollation] {
+    textCollations(default: outer) + (outer.locale != nil && holdsDocuments ? [outer] : [])
+  }
+
   /// The type with the collation that COLLATE names.
   ///
   /// - Parameter ordersParts: whether all nodes can sort arrays and `citext` by a language.
@@ -170,7 +178,7 @@ extension SQLType {
     guard (elementType ?? self).category == .string else {
       throw SQLError(.datatypeMismatch, "collations are not supported by type \(displayName)")
     }
-    guard collation.isByCodePoint || ordersParts && !collation.isFolded || !isArray && stored.oid != SQLType.citext.oid
+    guard collation.isByCodePoint || ordersParts && !collation.isFolded || !isArray && !stored.isCitext
     else {
       throw SQLError(.featureNotSupported, "collation \"\(collation.name)\" for type \(displayName) is not supported")
     }

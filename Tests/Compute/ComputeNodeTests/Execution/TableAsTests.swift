@@ -39,6 +39,20 @@ import Testing
     await expectEventually { !cluster.metadata.image.schemas.values.contains { $0.session != nil } }
   }
 
+  @Test func `Under the locale C, citext and trigrams know only ASCII letters`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create database plain template template0 locale 'C'")
+    try await cluster.newSession(database: "plain")
+    for sql in [
+      "create extension citext", "create extension pg_trgm", "create table t (name citext primary key, note text)",
+      "create index on t using gin (note gin_trgm_ops)", "insert into t values ('Äb', 'aäb'), ('äb', 'other')",
+    ] { try await cluster.run(sql) }
+    #expect(await cluster.failure("insert into t values ('ÄB')")?.sqlState == .uniqueViolation)
+    for test in ["name = 'ÄB'", "name like 'ÄB%'", "array[name] @> '{ÄB}'", "note % 'b a'", "note like '%aäb'"] {
+      #expect(try await cluster.query("select name from t where " + test) == [["Äb"]], "\(test)")
+    }
+  }
+
   @Test func `A database orders its texts as its locale says, also over partitions`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("create database swedish template template0 lc_ctype 'C' lc_collate 'sv_SE.UTF-8'")
@@ -62,6 +76,8 @@ import Testing
       ("select a from t where a < all (array['b', 'c'])", "a"), ("select least('B', 'a')", "a"),
       ("select a from t where c < 'a' order by a", "B Z"), ("select string_agg(a, '' order by a) from t", "aBZåä"),
       ("select a from t union select 'b' order by 1 limit 3", "a b B"),
+      ("select a from t order by jsonb_build_object(a, 1)", "a B Z å ä"),
+      ("select a from t where to_jsonb(a) < '\"c\"' order by row(1, to_jsonb(a))", "a B"),
     ] {
       #expect(try await cluster.query(sql) == answer.split(separator: " ").map { [String($0)] }, "\(sql)")
     }

@@ -13,6 +13,7 @@ import SessionModel
 /// cancelled), `begin`, `commit`, `rollback`, `copy … from stdin`, `copy … to stdout`, `notice x`, `deallocate x`.
 @LoopActor
 final class FakeBackend: SessionBackend {
+  var ruleResults: [RuleResult]?
   var commitProgress = CommitProgress.notSent
   final class Statement: ParsedStatement {
     let words: [String]

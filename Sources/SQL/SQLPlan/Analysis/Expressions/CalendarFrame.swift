@@ -78,8 +78,11 @@ struct CalendarFrame: Hashable {
       return CivilCalendar.days(
         year: year, month: month + 1, day: min(day, CivilCalendar.length(ofMonth: month + 1, year: year)))
     }
+    // Offsets of a few years meet all their cases around a century without a leap day.
+    let reach = (sides.map { abs(Int($0.offset.months)) }.max() ?? 0) / 12 + 5
+    let years = reach < 50 ? 100 - reach..<100 + reach + 1 : 0..<400
     var found: [[Int64]] = []
-    for months in 0..<400 * 12 {
+    for months in years.lowerBound * 12..<years.upperBound * 12 {
       for day in 28...CivilCalendar.length(ofMonth: months % 12 + 1, year: months / 12) {
         let lengths = sides.map {
           (days(months + Int($0.sign) * Int($0.offset.months), day) - days(months, day)) * Int64($0.sign)

@@ -59,7 +59,9 @@ extension ExpressionAnalyzer {
     if name == "current_setting" { analyzer.dependencies.readsSettings = true }
     if name == "statement_timestamp" { analyzer.dependencies.readsStatementTime = true }
     if name == "set_config" { analyzer.searchChangesSettings = true }
-    let value = try plainCall(name, signatures, arguments, call)
+    let letters = ExtensionLetters(analyzer: analyzer)
+    if let value = try letters.value(of: call, arguments) { return value }
+    let value = try plainCall(name, signatures, letters.flagged(arguments, of: call), call)
     // MariaDB's SETVAL only moves forwards, and its LASTVAL is NULL at first.
     return mysql != nil && ["setval", "currval"].contains(name)
       ? typing.sessionCall(name, value.children, .int8) : value
@@ -277,7 +279,7 @@ extension ExpressionAnalyzer {
   func aggregateCollation(of value: TypedExpression) -> String? {
     if value.type.holdsNames { return value.type.namesCollation }
     if value.type.isOrderedByParts, let language = typing.language(of: [value]) ?? value.type.collation,
-      value.type.textCollations(default: language).contains(where: { $0.locale != nil })
+      value.type.orderCollations(default: language).contains(where: { $0.locale != nil })
     {
       return value.type.with(collation: language).sqliteOrderCollation
     }

@@ -12,11 +12,15 @@ extension ExpressionAnalyzer {
     }
     if item.isScalar { return fields[0] }
     let type = SQLType.record(
-      of: item.columns.map { .init(name: $0.name, type: $0.expression.type) }, relationOID: item.relationOID)
-    let value = typing.call(TypeResolver.rowFunction, [try typing.row(fields)], type, .inline("($1)"))
-    guard item.mayBeMissing, !item.isJoin, !fields.isEmpty else { return value }
-    return typing.unless(
-      typing.conjunction((fields + presenceMarks(of: item)).map { .isNull($0, isNegated: false) }), value)
+      of: zip(item.fieldNames ?? item.columns.map(\.name), fields).map { .init(name: $0, type: $1.type) },
+      relationOID: item.relationOID)
+    var value = typing.call(TypeResolver.rowFunction, [try typing.row(fields)], type, .inline("($1)"))
+    if item.mayBeMissing, !item.isJoin, !fields.isEmpty {
+      value = typing.unless(
+        typing.conjunction((fields + presenceMarks(of: item)).map { .isNull($0, isNegated: false) }), value)
+    }
+    if item.fieldNames != nil { analyzer.fieldAliases[value] = item.columns.map(\.name) }
+    return value
   }
 
   /// The columns of `*`, `t.*` and `(value).*`; nil for other expressions.

@@ -12,8 +12,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
     if let stored = expression.storedContent { return try analyzer.analyze(stored: stored, scope) }
-    let value = try typing.collated(resolve(expression, scope))
-    return analyzer.modes.isEmpty ? value : try ModeEffects(analyzer: analyzer).applied(to: value, written: expression)
+    if analyzer.modes.isEmpty { return try typing.collated(resolve(expression, scope)) }
+    let effects = ModeEffects(analyzer: analyzer)
+    return try effects.applied(to: typing.collated(resolve(effects.transformed(expression), scope)))
   }
 
   private func resolve(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
@@ -110,6 +111,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
       throw failure(.undefinedParameter, "there is no parameter $\(number)", at: location)
     }
     while analyzer.parameterTypes.count < number { analyzer.parameterTypes.append(.unknown) }
+    blanks.noteUse(ofParameter: number)
     let type = analyzer.parameterTypes[number - 1].withoutDomain
     return .parameter(number, type.keepsBlanks ? type.paddedBase : type.base)
   }
@@ -139,8 +141,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     // `(a, b) = (SELECT x, y …)`.
     if case .row(let items, _)? = left, case .subquery(let subquery) = right, subquery.kind == .scalar {
       let (row, fields) = (try row(items, scope), try fields(ofOnlyRow: subquery, scope))
-      try userOperators.refuse(name, row, [.row(fields)], at: location)
-      return try typing.operatorCall(name, row, .row(fields), at: location)
+      return try userOperators.comparison(name, row, .row(fields), at: location)
     }
     let forms = QueryForms(analyzer: analyzer, scope: scope)
     let leftTyped = try left.map { left throws(SQLError) in try forms.operand(left, beside: right) }
@@ -159,7 +160,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let value = try analyze(left, scope)
     var array = try analyze(right, scope)
-    try userOperators.refuse(name, value, [.constant(.null, array.type.elementType ?? .unknown)], at: location)
+    if try userOperators.apply(name, value, [.constant(.null, array.type.elementType ?? .unknown)], at: location) {
+      return try userOperators.quantified(name, isAll: isAll, value, array: array, at: location)
+    }
     let symbol = name.last == "!=" ? "<>" : name.last ?? ""
     if let items = array.arrayItems, !items.isEmpty {
       if let list = try listTest(value, items, symbol, isAll, at: location) { return list }
@@ -200,9 +203,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
     }
     let signature =
       try LetterRules(analyzer: analyzer).revised(candidate.signature, for: [value, array]) ?? candidate.signature
-    return .quantified(
-      try typing.collated(candidate.signature, [left], at: location) ?? signature, isAll: isAll, left,
-      array: array)
+    let collated = try typing.collated(
+      candidate.signature, typing.functionLevel < FeatureLevel.exactLocales ? [left] : [left, array], at: location)
+    return try StoredQuantifiers(analyzer: analyzer).test(collated ?? signature, isAll: isAll, left, array)
   }
 
   /// `= ANY (ARRAY[…])` as IN, `<> ALL (ARRAY[…])` as NOT IN; nil for other operators.
@@ -220,7 +223,6 @@ struct ExpressionAnalyzer: AnalyzerPart {
   private func equality(
     _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation
   ) throws(SQLError) -> (FunctionSignature, TypedExpression, TypedExpression) {
-    try userOperators.refuse(["="], left, [right], at: location)
     let pair = mysql == nil ? [left, right] : try typing.comparable(typing.roundedAlike([left, right]))
     let (left, right) = (pair[0], pair[1])
     let call =
@@ -236,26 +238,30 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let forms = QueryForms(analyzer: analyzer, scope: scope)
     let (a, b) = (try forms.operand(left, beside: right), try forms.operand(right, beside: left))
+    func test(_ a: TypedExpression, _ b: TypedExpression) throws(SQLError) -> TypedExpression {
+      if let test = try userOperators.distinct(a, b, isNegated: isNegated, at: location) { return test }
+      let (signature, first, second) = try equality(a, b, at: location)
+      return .distinct(first, second, isNegated: isNegated, equality: signature)
+    }
     if case .row(let leftItems) = a, case .row(let rightItems) = b {
       guard leftItems.count == rightItems.count else {
         throw failure(.syntaxError, "unequal number of entries in row expressions", at: location)
       }
-      var tests: [TypedExpression] = []
-      for (x, y) in zip(leftItems, rightItems) {
-        let (signature, first, second) = try equality(x, y, at: location)
-        tests.append(.distinct(first, second, isNegated: isNegated, equality: signature))
-      }
+      let tests = try zip(leftItems, rightItems).map { x, y throws(SQLError) in try test(x, y) }
       return isNegated ? typing.conjunction(tests) : typing.disjunction(tests)
     }
-    let (signature, first, second) = try equality(a, b, at: location)
-    return .distinct(first, second, isNegated: isNegated, equality: signature)
+    return try test(a, b)
   }
 
   private func nullIf(
     _ left: Expression, _ right: Expression, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let value = try analyze(left, scope)
-    let (signature, first, second) = try equality(value, analyze(right, scope), at: location)
+    let (value, other) = try (analyze(left, scope), analyze(right, scope))
+    if let equal = try userOperators.implied(["="], value, other, at: location) {
+      return try typing.unless(
+        .booleanTest(equal, .isTrue), value.type == .unknown ? typing.cast(value, to: other.type, at: location) : value)
+    }
+    let (signature, first, second) = try equality(value, other, at: location)
     if value.type.keepsBlanks, first.type.isPadded {
       return .nullIf(value, second, equality: value.type.isArray ? signature : TrailingBlanks.equality)
     }
@@ -267,9 +273,15 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let operand = try analyze(value, scope)
     let typed = try all(items, scope)
-    try userOperators.refuse([isNegated ? "<>" : "="], operand, typed, at: location)
-    if mysql == nil, operand.type.composite == nil,
-      var type = try? typing.commonType([operand] + typed, context: "IN", at: location),
+    let (name, common) = (
+      [isNegated ? "<>" : "="],
+      mysql == nil ? try? typing.commonType([operand] + typed, context: "IN", at: location) : nil
+    )
+    // PostgreSQL first converts a list of several constants to the common type.
+    let isArray = typed.count > 1 && typed.allSatisfy(\.relations.isEmpty)
+    let compared = common.flatMap { isArray ? [TypedExpression.constant(.null, $0)] : nil } ?? typed
+    if operand.type.composite == nil, try !userOperators.apply(name, operand, compared, at: location),
+      var type = common,
       ![SQLType.numrange, .nummultirange].contains(type.withoutDomain),
       typing.canCoerce(operand.type, type, .implicit), typed.allSatisfy({ typing.canCoerce($0.type, type, .implicit) })
     {
@@ -285,7 +297,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
       return .inList(left, list, isNegated: isNegated)
     }
     var tests: [TypedExpression] = []
-    for item in typed { tests.append(try typing.operatorCall([isNegated ? "<>" : "="], operand, item, at: location)) }
+    for item in typed { tests.append(try userOperators.comparison(name, operand, item, at: location)) }
     return isNegated ? typing.conjunction(tests) : typing.disjunction(tests)
   }
 
@@ -300,8 +312,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     case .similar: symbol = isNegated ? "!~" : "~"
     }
     let (left, right) = (try analyze(value, scope), try analyze(pattern, scope))
-    try userOperators.refuse([symbol], left, [right], at: location)
-    return try typing.operatorCall(
+    return try userOperators.comparison(
       [symbol], left, right, at: location,
       places: [self.location(value), self.location(pattern)])
   }
@@ -317,12 +328,10 @@ struct ExpressionAnalyzer: AnalyzerPart {
     func range(
       _ low: TypedExpression, _ lowPlaces: [SourceLocation], _ high: TypedExpression, _ highPlaces: [SourceLocation]
     ) throws(SQLError) -> TypedExpression {
-      try userOperators.refuse([isNegated ? "<" : ">="], operand, [low], at: location)
-      try userOperators.refuse([isNegated ? ">" : "<="], operand, [high], at: location)
-      let above = try typing.operatorCall([isNegated ? "<" : ">="], operand, low, at: location, places: lowPlaces)
+      let above = try userOperators.comparison([isNegated ? "<" : ">="], operand, low, at: location, places: lowPlaces)
       // PostgreSQL computes the operand for each bound, MySQL once.
       let again = if mysql == nil, operand.isVolatile { try analyze(value, scope) } else { operand }
-      let below = try typing.operatorCall([isNegated ? ">" : "<="], again, high, at: location, places: highPlaces)
+      let below = try userOperators.comparison([isNegated ? ">" : "<="], again, high, at: location, places: highPlaces)
       return isNegated ? .or([above, below]) : .and([above, below])
     }
     guard isSymmetric else { return try range(first, lowPlaces, second, highPlaces) }
@@ -379,9 +388,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     for branch in branches {
       let condition = try unrounded(branch.condition, scope)
       if let subject {
-        try userOperators.refuse(["="], subject, [condition], at: location)
         conditions.append(
-          try typing.operatorCall(["="], subject, condition, at: self.location(branch.condition, location)))
+          try userOperators.comparison(["="], subject, condition, at: self.location(branch.condition, location)))
       } else {
         conditions.append(
           try typing.coerceToBoolean(condition, clause: "CASE/WHEN", at: self.location(branch.condition, location)))

@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -5,16 +6,25 @@ import SQLTypes
 struct ModeEffects: AnalyzerPart {
   let analyzer: Analyzer
 
-  /// - Parameter value: the expression as it is analysed with the default settings.
-  func applied(to value: TypedExpression, written: Expression) throws(SQLError) -> TypedExpression {
-    guard mysql == nil else { return value }
-    // Definitions are stored as text, so a transformed comparison would change its meaning in the next session.
-    if analyzer.modes.contains(.transformsNullEquals), !analyzer.readsStoredText,
+  /// `x = NULL` as `x IS NULL` under `transform_null_equals`.
+  func transformed(_ written: Expression) throws(SQLError) -> Expression {
+    guard mysql == nil, analyzer.modes.contains(.transformsNullEquals), !analyzer.readsStoredText,
       case .binary(["="], let left?, let right, let location) = written, Self.isNull(left) || Self.isNull(right)
-    {
+    else { return written }
+    // Definitions are stored as text, so a transformed comparison would change its meaning in the next session.
+    guard analyzer.isTransient else {
       throw unsupported("\"= NULL\" with transform_null_equals", at: location, hint: "Write IS NULL.")
     }
-    if analyzer.modes.contains(.otherMoney), Self.convertsMoney(value) {
+    return .isNull(Self.isNull(left) ? right : left, isNegated: false, location: location)
+  }
+
+  /// - Parameter value: the expression as it is analysed with the default settings.
+  func applied(to value: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard mysql == nil else { return value }
+    if !analyzer.modes.isDisjoint(with: [.australianZones, .indianZones]), value.type.isTemporal {
+      try typing.requireLevel(FeatureLevel.exactLocales, for: "this value of timezone_abbreviations", at: -1)
+    }
+    if analyzer.modes.contains(.otherMoney), convertsMoney(value) {
       try analyzer.modes.refuse(.otherMoney, "converting money")
     }
     guard case .call(let call) = value else { return value }
@@ -49,9 +59,10 @@ struct ModeEffects: AnalyzerPart {
     try analyzer.modes.refuse(.otherMoney, "returning money")
   }
 
-  private static func convertsMoney(_ value: TypedExpression) -> Bool {
-    value.children.contains { hasMoney($0.type) } && !hasMoney(value.type)
-      && value.type.hasPart { $0.category == .string || [.json, .jsonb, .numeric].contains($0.base) }
+  private func convertsMoney(_ value: TypedExpression) -> Bool {
+    let types: [SQLType] = analyzer.modes.contains(.moneyInCents) ? [.json, .jsonb] : [.json, .jsonb, .numeric]
+    return value.children.contains { Self.hasMoney($0.type) } && !Self.hasMoney(value.type)
+      && value.type.hasPart { $0.category == .string || types.contains($0.base) }
   }
 
   private static func isNull(_ expression: Expression) -> Bool {

@@ -46,7 +46,7 @@ package enum PlannerFunctions {
     pg_last_wal_replay_lsn => pg_lsn stable nonstrict NULL
     pg_last_xact_replay_timestamp => timestamptz stable nonstrict NULL
     pg_trigger_depth => int4 volatile pg_trigger_depth
-    txid_current_if_assigned => int8 stable pg_txid_current
+    txid_current_if_assigned => int8 stable pg_assigned_txid
     pg_current_xact_id => int8 stable pg_txid_current
     pg_advisory_lock int8 => void volatile pg_advisory_lock
     pg_advisory_lock int4 int4 => void volatile pg_advisory_lock
@@ -69,8 +69,8 @@ package enum PlannerFunctions {
     pg_advisory_unlock_shared int8 => bool volatile pg_advisory_unlock_shared
     pg_advisory_unlock_shared int4 int4 => bool volatile pg_advisory_unlock_shared
     pg_advisory_unlock_all => void volatile pg_advisory_unlock_all
-    inet_client_port => int4 stable nonstrict NULL
-    inet_server_port => int4 stable nonstrict NULL
+    inet_client_port => int4 stable pg_client_port
+    inet_server_port => int4 stable pg_server_port
     """
 
   /// Called by translated SQL on any node; registered by `PostgresFunctions`. `pg_raise(state, message)` throws that
@@ -85,7 +85,8 @@ package enum PlannerFunctions {
   /// Session functions of the standard catalog that storage nodes do not have.
   private static let sessionNames: Set<String> = [
     "pg_current_schema", "pg_current_schemas", "pg_current_setting", "pg_set_config", "pg_version", "pg_backend_pid",
-    "pg_txid_current", "pg_sleep", "mysql_session", "mysql_local", "mysql_rand",
+    "pg_txid_current", "pg_sleep", "mysql_session", "mysql_local", "mysql_rand", "pg_client_address",
+    "pg_server_address",
   ]
 
   /// Signatures of the system catalog's functions.
@@ -127,5 +128,5 @@ package enum PlannerFunctions {
 extension FunctionCatalog {
   /// The standard catalog, the compute node's own functions, and later additions. Their order gives them their oids.
   package static let planning = FunctionCatalog.standard.adding(
-    PlannerFunctions.signatures + FuzzySignatures.all + LaterSignatures.all)
+    PlannerFunctions.signatures + FuzzySignatures.all + LaterSignatures.all + ExtensionLetters.asciiSignatures)
 }

@@ -14,10 +14,11 @@ struct LetterRules: AnalyzerPart {
     case icu(locale: String)
   }
 
-  private enum Operation { case conversion, likeness, matching, capturing, parsing, unaccenting }
+  private enum Operation { case conversion, likeness, matching, capturing, parsing, unaccenting, trigrams }
 
   private static let operations: [String: Operation] = [
-    Operation.conversion: "upper lower initcap", .likeness: "~~* !~~*", .unaccenting: "unaccent",
+    Operation.conversion: "upper lower initcap", .likeness: "~~* !~~* ~~ !~~", .unaccenting: "unaccent",
+    .trigrams: "show_trgm similarity word_similarity strict_word_similarity % <% %> <<% %>> <-> <<-> <->> <<<-> <->>>",
     .matching: "~ !~ ~* !~* regexp_like regexp_count regexp_split_to_array pg_regexp_split_to_array",
     .capturing: "substring regexp_match pg_regexp_matches regexp_replace regexp_substr regexp_instr",
     .parsing: """
@@ -57,7 +58,12 @@ struct LetterRules: AnalyzerPart {
       if !hasFormerUnaccent { sql = general.replacing("pg_unaccent(", with: "pg_unaccent_exactly(") }
     case _ where signature.argumentTypes.prefix(2).contains { $0.category != .string }: break
     case .conversion: sql = conversion(signature.name, try alphabet(of: operands))
+    case .trigrams:
+      guard ExtensionLetters(analyzer: analyzer).areASCII else { break }
+      sql = signature.implementation.sql(arguments: operands.indices.map { "pg_ascii_only($\($0 + 1))" }, types: [])
     case .likeness:
+      let isCitext = signature.argumentTypes[0].isCitext && ExtensionLetters(analyzer: analyzer).areRevised
+      guard isCitext || signature.name.hasSuffix("*") else { break }
       guard let text = conversion("lower", try alphabet(of: operands)) else { break }
       sql = general.replacing("pg_ilike($1, $2)", with: "pg_like(\(text), \(text.replacing("$1", with: "$2")))")
     case .matching, .capturing:
@@ -72,8 +78,13 @@ struct LetterRules: AnalyzerPart {
     return sql.map { signature.with(.inline($0)) }
   }
 
+  /// What must stand before the regular expressions in an array.
+  func patternPrefix(for operands: [TypedExpression]) throws(SQLError) -> String {
+    try alphabet(of: operands) == .ascii ? RegularExpression.asciiPrefix : RegularExpression.postgresPrefix
+  }
+
   /// A database that stores former results keeps the former functions everywhere, so that both sides of a comparison agree.
-  private var isAvailable: Bool {
+  var isAvailable: Bool {
     mysql == nil && typing.functionLevel >= FeatureLevel.exactValues
       && databaseID.map { planner.image.isFormer($0, listedIn: "sql.former_text_functions") } != true
   }
@@ -149,13 +160,5 @@ struct LetterRules: AnalyzerPart {
       && image.functions.values.contains {
         image.formerFunctionLevel(of: $0) != nil && $0.body.lowercased().contains("unaccent")
       }
-  }
-}
-
-extension FunctionSignature {
-  fileprivate func with(_ implementation: FunctionImplementation) -> FunctionSignature {
-    FunctionSignature(
-      kind: kind, name: name, argumentTypes: argumentTypes, resultType: resultType, isStrict: isStrict,
-      volatility: volatility, implementation: implementation)
   }
 }

@@ -24,6 +24,17 @@ struct TrailingBlanks: AnalyzerPart {
       ? type.with(modifier: SQLType.blanksModifier) : type
   }
 
+  /// A parameter that is declared as `bpchar` keeps its blanks. So does an inferred one that has several uses, in a second analysis.
+  func noteUse(ofParameter number: Int) {
+    let type = analyzer.parameterTypes[number - 1]
+    guard !type.keepsBlanks, case let kept = keeping(type), kept.keepsBlanks else { return }
+    if analyzer.declaredParameters.dropFirst(number - 1).first == type {
+      analyzer.parameterTypes[number - 1] = kept
+    } else {
+      analyzer.trimmedParameters.insert(number)
+    }
+  }
+
   /// A conversion that adds or trims blanks; nil for other conversions.
   func coerce(_ value: TypedExpression, to target: SQLType, _ context: CastContext, at location: SourceLocation)
     throws(SQLError) -> TypedExpression?
@@ -55,7 +66,7 @@ struct TrailingBlanks: AnalyzerPart {
     case .constant(.null, _): return .constant(.null, type)
     case .constant(.text(let text), .unknown):
       return .constant(try TypeInput.parse(text, as: type, context: .standard), type)
-    case .parameter(let number, .unknown) where context != .explicit:
+    case .parameter(let number, .unknown):
       return .parameter(number, try typing.resolveParameter(number, to: type, at: -1))
     default: break
     }
@@ -63,7 +74,7 @@ struct TrailingBlanks: AnalyzerPart {
       let texts: [SQLType] = target.isArray ? [.textArray, .varcharArray] : [.text, .varchar]
       return texts.contains(source.base) ? typing.retyped(value, type) : nil
     }
-    // After a cast, a column or a parameter must still find its index and its partition.
+    // After a cast, a column must still find its index and its partition.
     guard !source.keepsBlanks, context != .explicit else { return value }
     let sql =
       source.characterLength.map { "pg_rpad($1, \($0))" }
@@ -135,6 +146,11 @@ struct TrailingBlanks: AnalyzerPart {
     guard value.type.oid == SQLType.bpchar.oid, value.type.modifier >= 0 else { return value }
     return try typing.coerce(typing.collated(value), to: keeping(.bpchar), .implicit)
   }
+}
+
+extension TypeName {
+  /// The `bpchar` from before feature level 24.
+  package static let trimmedCharacters = "bpchar without blanks"
 }
 
 extension AnalyzerPart {

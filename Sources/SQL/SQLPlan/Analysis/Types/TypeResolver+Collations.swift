@@ -64,7 +64,10 @@ extension TypeResolver {
         return nil
       }
       let language = planner.session.language(in: planner.image) ?? .standard
-      return type.textCollations(default: language).contains { $0.locale != nil } ? language : nil
+      let parts =
+        functionLevel >= FeatureLevel.exactLocales
+        ? type.orderCollations(default: language) : type.textCollations(default: language)
+      return parts.contains { $0.locale != nil } ? language : nil
     }
     let texts = [SQLType.text, .varchar, .bpchar, .unknown].map(\.oid)
     let types = operands.map { $0.type.isArray ? $0.type.elementType ?? $0.type : $0.type }

@@ -14,7 +14,9 @@ extension TypeResolver {
         .undefinedObject, "type \"\(words.joined(separator: "."))\" does not exist", at: name.location)
     }
     // An unqualified "char" must have been written in quotes: CHAR is pg_catalog.bpchar. Ids of transactions are bigints.
-    guard var type = ["char": .char, "xid8": .int8][last] ?? SQLType.named(last), !type.isOfExtension else {
+    guard var type = ["char": .char, "xid8": .int8, TypeName.trimmedCharacters: .bpchar][last] ?? SQLType.named(last),
+      !type.isOfExtension
+    else {
       throw failure(.undefinedObject, "type \"\(last)\" does not exist", at: name.location)
     }
 
@@ -25,7 +27,7 @@ extension TypeResolver {
       try requireLevel(FeatureLevel.streams, for: "type \(last)", at: name.location)
     }
     type.modifier = try modifier(type, name)
-    type = blanks.keeping(type)
+    if last != TypeName.trimmedCharacters { type = blanks.keeping(type) }
     if type != type.forClients { try requireLevel(FeatureLevel.mysqlOrders, for: "this type", at: name.location) }
     if type.category == .pseudo,
       ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0
@@ -80,7 +82,7 @@ extension TypeResolver {
       let isInstalled = planner.image.extensions.values.contains {
         $0.name == type.extensionName && $0.schemaID == schemaID
       }
-      return isInstalled ? type : nil
+      return isInstalled ? planner.image.extensionType(type, in: schemaID) : nil
     }
     let isArray = name.hasPrefix("_") && planner.image.type(named: name, in: schemaID) == nil
     guard let type = planner.image.type(named: isArray ? String(name.dropFirst()) : name, in: schemaID) else {

@@ -14,9 +14,7 @@ extension TypeResolver {
     guard usesRevisions, signature.kind == .function else { return signature }
     let newest = functionLevel >= FeatureLevel.moreFunctions ? FunctionRevisions.sql(for: signature, arguments) : nil
     guard let sql = newest ?? FunctionRevisions.sqlOfLevel22(for: signature, arguments) else { return signature }
-    return FunctionSignature(
-      kind: .function, name: signature.name, argumentTypes: signature.argumentTypes, resultType: signature.resultType,
-      isStrict: signature.isStrict, volatility: signature.volatility, implementation: .inline(sql))
+    return signature.with(.inline(sql))
   }
 
   // MARK: - The sign of an oid
@@ -53,6 +51,14 @@ extension TypeResolver {
       kind: .function, name: type.entry?.name ?? "cast", argumentTypes: [value.type], resultType: type,
       implementation: implementation)
     return .call(TypedExpression.Call(signature: signature, arguments: [value], type: type))
+  }
+}
+
+extension FunctionSignature {
+  func with(_ implementation: FunctionImplementation) -> FunctionSignature {
+    FunctionSignature(
+      kind: kind, name: name, argumentTypes: argumentTypes, resultType: resultType, isStrict: isStrict,
+      volatility: volatility, implementation: implementation)
   }
 }
 
@@ -96,7 +102,7 @@ extension Planner {
   /// Tries the functions before each revision, and falls back on the newest.
   private func oldest(where matches: (Planner) -> Bool) -> Planner {
     var former = self
-    for revision in [FeatureLevel.revisedFunctions, FeatureLevel.moreFunctions] {
+    for revision in [FeatureLevel.revisedFunctions, FeatureLevel.moreFunctions, FeatureLevel.exactLocales] {
       former.formerFunctionLevel = revision - 1
       if matches(former) { return former }
     }

@@ -90,6 +90,8 @@ extension TypeResolver {
   /// The same with their names.
   func columns(of value: TypedExpression) -> [Scope.Column]? {
     guard let form = value.type.composite, let fields = fields(of: value) else { return nil }
-    return zip(form.attributes, fields).map { Scope.Column(name: $0.name, expression: $1) }
+    return zip(analyzer.fieldAliases[value] ?? form.attributes.map(\.name), fields).map {
+      Scope.Column(name: $0, expression: $1)
+    }
   }
 }

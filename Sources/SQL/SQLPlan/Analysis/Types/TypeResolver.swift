@@ -252,7 +252,10 @@ struct TypeResolver: AnalyzerPart {
     }
     do throws(SQLError) {
       if !analyzer.modes.isEmpty { try ModeEffects(analyzer: analyzer).check(literal, as: read) }
-      if let value = try ConstantFolder.input(literal, read, session: analyzer.conversion) {
+      let first = planner.session.variables?.literalSettings
+      if let value = try ConstantFolder.input(
+        literal, read, session: first?.conversion(in: planner.session) ?? analyzer.conversion)
+      {
         return .constant(value, read)
       }
     } catch { throw error.at(position(location)) }
