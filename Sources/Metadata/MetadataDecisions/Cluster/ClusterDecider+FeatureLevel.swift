@@ -25,7 +25,9 @@ extension ClusterDecider {
     }
     if decision.image.featureLevel < FeatureLevel.exactLocales, level >= FeatureLevel.exactLocales {
       // See `Image.hasRevisedExtensions`.
-      list(Array(FormerFunctionUsers(decision.image).citextDatabases.union(databasesWithASCIILetters)), in: "sql.former_letters")
+      list(
+        Array(FormerFunctionUsers(decision.image).citextDatabases.union(databasesWithASCIILetters)),
+        in: "sql.former_letters")
     }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }

@@ -76,7 +76,9 @@ struct RulePlanner {
   ) throws(SQLError) -> RulePlan {
     var plan = RulePlan(volatileColumns: volatileColumns)
     // Most writes need not know what their rules read.
-    let isNeeded = needsRowNames || analyzer.variables?.joinsRuleRows == true || !volatileColumns.isEmpty || table.columns.contains(where: \.isGenerated)
+    let isNeeded =
+      needsRowNames || analyzer.variables?.joinsRuleRows == true || !volatileColumns.isEmpty
+      || table.columns.contains(where: \.isGenerated)
     func mentions(in text: String) throws(SQLError) -> RowMentions {
       RowMentions(isNeeded ? try analyzer.planner.parse(text).map(\.statement) : [])
     }

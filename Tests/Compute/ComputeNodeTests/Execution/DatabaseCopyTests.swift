@@ -57,7 +57,8 @@ import Testing
 
   @Test func `A bpchar without a length gets none in the copy`() async throws {
     let cluster = try await cluster(
-      withTemplate: "create domain code as bpchar", "create table item (one bpchar primary key, many bpchar[], own code)",
+      withTemplate: "create domain code as bpchar",
+      "create table item (one bpchar primary key, many bpchar[], own code)",
       "insert into item values ('a ', '{\"b \"}', 'c ')", "create database copy template shop")
     try await cluster.newSession(database: "copy")
     #expect(try await cluster.query("select * from item where one = 'a' and own = 'c'") == [["a ", "{\"b \"}", "c "]])

@@ -19,7 +19,9 @@ struct ExtensionLetters: AnalyzerPart {
 
   private var databaseID: ObjectID? { planner.image.database(named: planner.session.database)?.id }
   var areASCII: Bool { planner.image.hasASCIIExtensions(databaseID) }
-  var areRevised: Bool { typing.functionLevel >= FeatureLevel.exactLocales && planner.image.hasRevisedExtensions(databaseID) }
+  var areRevised: Bool {
+    typing.functionLevel >= FeatureLevel.exactLocales && planner.image.hasRevisedExtensions(databaseID)
+  }
 
   // MARK: Functions that ignore the case of `citext`
 
