@@ -19,7 +19,8 @@ struct MySQLPartitions {
   var clause: String {
     guard let first = partitions.first else { return "" }
     let method = method(of: seen.table)
-    var text = "\n PARTITION BY \(method) (\(key(of: seen.table)))\n"
+    let head = method.hasSuffix("COLUMNS") ? method.replacing(" ", with: "  ") : method + " "
+    var text = "\n PARTITION BY \(head)(\(key(of: seen.table)))\n"
     if seen.table.partitioning?.strategy == .hash { return text + "PARTITIONS \(partitions.count)" }
     let listsSubpartitions = partitions.contains { partition in
       subpartitions(of: partition).enumerated().contains { name($1) != "\(name(partition))sp\($0)" }
