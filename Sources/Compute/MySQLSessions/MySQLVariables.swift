@@ -229,7 +229,7 @@ package struct MySQLVariables: Sendable {
     check_constraint_checks=ON completion_type=NO_CHAIN
     explicit_defaults_for_timestamp=ON idle_readonly_transaction_timeout=0
     idle_transaction_timeout=0 idle_write_transaction_timeout=0 innodb_snapshot_isolation=OFF lc_time_names=en_US
-    log_queries_not_using_indexes=OFF old=OFF old_passwords=OFF profiling=OFF slow_query_log=OFF sql_if_exists=OFF
+    log_queries_not_using_indexes=OFF old=OFF old_mode=UTF8_IS_UTF8MB3 old_passwords=OFF profiling=OFF slow_query_log=OFF sql_if_exists=OFF
     standard_compliant_cte=ON wsrep_on=OFF gtid_domain_id=0 log_slow_query=OFF optimizer_trace=enabled=off skip_replication=OFF
     """)
 
@@ -281,7 +281,9 @@ package struct MySQLVariables: Sendable {
     date_format=%Y-%m-%d time_format=%H:%i:%s large_files_support=ON large_pages=OFF thread_handling=pool-of-threads
     """
   ).merging(restatable) { first, _ in first }
-    .merging(["ft_boolean_syntax": .text(#"+ -><()~*:""&|"#)]) { first, _ in first }
+    .merging(["datetime_format": .text("%Y-%m-%d %H:%i:%s"), "ft_boolean_syntax": .text(#"+ -><()~*:""&|"#)]) {
+      first, _ in first
+    }
 
   /// docs/reference/mysql.md says which of them have an effect. Clients set the others as a matter of course.
   private static let defaults = table(

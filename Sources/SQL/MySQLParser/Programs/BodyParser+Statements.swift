@@ -22,7 +22,7 @@ extension BodyParser {
   }
 
   private func sqlStatement() throws(SQLError) -> Program.MySQLAction {
-    let start = beginSQL()
+    let (start, first) = (beginSQL(), parser.place)
     var outer = (mode, parser.parsed)
     defer {
       (parser.mode, parser.parsed, parser.intoVariables, parser.rowAlias, parser.fieldVariables) = (
@@ -37,7 +37,8 @@ extension BodyParser {
     }
     switch statement {
     case .into(let names, var query):
-      query.mysql?.insert(.assigns)
+      query.mysql?.formUnion(
+        names.isEmpty || names.contains { $0.hasPrefix("@") } ? .assigns : assignmentMode(from: first))
       let targets = try names.map { name throws(SQLError) in try target(named: name) }
       return .run(sql(from: start, .select(query)), into: targets)
     case .planned(.select) where scope.isNested, .show where scope.isNested, .explain where scope.isNested:
@@ -74,7 +75,7 @@ extension BodyParser {
     }
     let target = try variableTarget()
     if !parser.take(":=") { try parser.expect("=") }
-    let value = try sqlExpression()
+    let value = try scope.program.variables[target.slot].name.hasPrefix("@") ? sqlExpression() : assignedExpression()
     return step("set", .mysql(.set(target, value)))
   }
 
@@ -129,7 +130,7 @@ extension BodyParser {
         let receiver = parser.receivers.dropFirst(parser.parsed.parameterCount).first ?? nil
         let target = isAtVariable ? try? variableTarget() : nil
         let end = exchange(&parser.place, with: start)
-        let value = try sqlExpression()
+        let value = try assignedExpression()
         if parser.place == start + 1, parser.peek(-1).key == "?", let receiver {
           return (value, Program.Target(scope.sessionSlot(receiver)))
         }

@@ -125,6 +125,20 @@ final class BodyParser {
     return sql(from: start, .select(SelectStatement([wrap(value)], mode: mode.union(.assigns))))
   }
 
+  /// An expression whose value goes into a variable with a declared type.
+  func assignedExpression() throws(SQLError) -> Program.SQL {
+    let (start, first) = (beginSQL(), parser.place)
+    let value = try parser.expression()
+    return sql(from: start, .select(SelectStatement([value], mode: assignmentMode(from: first))))
+  }
+
+  /// Strict mode applies as in a write. It spares queries, because a shard may test rows that MySQL's plan never reads.
+  func assignmentMode(from first: Int) -> MySQLMode {
+    let words = parser.tokens[first..<parser.place].map(\.key)
+    let isStrict = mode.contains(.strict) && !(words.contains("select") && words.contains("from"))
+    return mode.union(isStrict ? [.assigns, .strictComparisons] : .assigns)
+  }
+
   private func condition() throws(SQLError) -> Program.SQL {
     try sqlExpression { .not(.not($0, location: -1), location: -1) }
   }
@@ -229,7 +243,7 @@ final class BodyParser {
       throw SQLError(mysql: 1313, "RETURN is only allowed in a FUNCTION")
     }
     scope.hasReturn = true
-    return .mysql(.return(try sqlExpression()))
+    return .mysql(.return(try assignedExpression()))
   }
 
   // MARK: Declarations
@@ -268,7 +282,7 @@ final class BodyParser {
     func value(_ text: String, _ expression: Expression) -> Program.SQL {
       scope.takeSQL(text, .select(SelectStatement([expression], mode: mode)))
     }
-    var initial = parser.take("default") ? try sqlExpression() : value("NULL", .null)
+    var initial = parser.take("default") ? try assignedExpression() : value("NULL", .null)
     var steps: [Program.Step] = []
     for name in names {
       guard !scope.declared.variables[outer...].contains(where: { $0.name == name.lowercased() }) else {

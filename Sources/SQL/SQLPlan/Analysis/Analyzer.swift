@@ -27,6 +27,8 @@ final class Analyzer: AnalyzerPart {
   /// The types of the user variables that the statement has assigned so far, by their names as literals.
   var variableTypes: [TypedExpression: SQLType] = [:]
   var variableUses = VariableUses()
+  /// Set for an expression that the interpreter computes without a query.
+  var isProgramExpression = false
   var changing = ChangingValues()
   var frozenReads = FrozenReads()
   /// See `RowwisePlanner.rowCondition`.

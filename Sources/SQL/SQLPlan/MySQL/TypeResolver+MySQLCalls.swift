@@ -267,6 +267,7 @@ extension TypeResolver {
   }
 
   func mysqlCast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression {
+    ExpressionConditions(analyzer: analyzer).noteCast(of: value, to: type)
     // A double is rounded to the even integer.
     var value = try type.name == .bigint && value.kind == .double ? builtIn("round", number(value)) : value
     if value.type.isUUID, type.stored == .bytea { value = try uuids.bytes(value) }

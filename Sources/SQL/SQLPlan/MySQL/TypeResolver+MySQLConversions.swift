@@ -58,10 +58,12 @@ extension TypeResolver {
 
   /// In a strict write, it is an error to read a string as a number unless all of it is one.
   func numericText(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
-    guard mysql?.contains(.strictComparisons) == true, value.kind == .text, value.type != .json, hasExactFunctions,
+    let isStrict = mysql?.contains(.strictComparisons) == true
+    guard isStrict || analyzer.isProgramExpression, value.kind == .text, value.type != .json, hasExactFunctions,
       try labelNumber(value) == nil
     else { return value }
     let kind = target.base == .int8 ? "INTEGER" : target == .float8 ? "DOUBLE" : "DECIMAL"
+    guard isStrict else { return try ExpressionConditions(analyzer: analyzer).numericText(value, kind: kind) }
     return try apply("_numeric_text", [resolveUnknown(value), .text(kind)], .text)
   }
 

@@ -45,7 +45,10 @@ extension TypeResolver {
       ? .float8 : symbol == "/" || operands.contains { $0.kind == .decimal } ? .numeric : .int8
     let full = withHiddenDigits(operands)
     var pair = try (full ?? operands).map { value throws(SQLError) in try converted(value, to: type) }
-    if symbol == "/" || symbol == "%" { pair[1] = try divisor(pair[1], givesNull: symbol == "/" && type == .numeric) }
+    if symbol == "/" || symbol == "%" {
+      let checked = ExpressionConditions(analyzer: analyzer).divisor(pair[1], of: pair[0])
+      pair[1] = try divisor(checked, givesNull: symbol == "/" && type == .numeric)
+    }
     let extra = symbol == "/" ? analyzer.mysqlSettings.quotientDigits : 0
     let result: TypedExpression
     switch (symbol, type) {

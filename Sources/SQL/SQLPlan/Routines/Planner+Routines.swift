@@ -29,6 +29,7 @@ extension Planner {
   package func expression(_ tree: Statement, as target: SQLType?) throws(SQLError) -> RoutineExpression? {
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
     (analyzer.mysql, analyzer.isTransient) = (tree.mysqlMode, runsTransientText)
+    analyzer.isProgramExpression = true
     var value: TypedExpression
     if case .update(let update) = tree, let whole = try analyzer.expressions.variable([Program.assignedName]),
       let item = update.assignments.first

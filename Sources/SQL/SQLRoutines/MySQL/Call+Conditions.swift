@@ -41,9 +41,10 @@ extension Call {
     }
   }
 
-  /// Those that match a warning about a value that was made to fit.
+  /// Those that match a warning about a value.
   private static let valueConditions = Set<Program.Condition>(
-    [.warning] + [1264, 1265, 1292, 1366].map { .number($0) } + ["01000", "22003", "22007"].map { .state($0) })
+    [.warning] + [1264, 1265, 1292, 1365, 1366].map { .number($0) }
+      + ["01000", "22003", "22007", "22012"].map { .state($0) })
 
   private func canHandle(_ error: SQLError) -> Bool {
     error.isCatchableWithinStatement || mysql.isTopLevel && !error.sqlState.rawValue.hasPrefix("57")

@@ -155,7 +155,7 @@ extension Call {
 
   func store(_ value: Value, from source: MySQLType? = nil, in target: Program.Target) throws(SQLError) {
     let name = routine.program.variables[target.slot].name
-    if mysql.columns[target.slot] != nil {
+    if mysql.columns[target.slot] != nil || isRow(.init(target.slot)) {
       try store(value, from: source, inResolved: target)
     } else if let column = target.field {
       try store(value, from: source, inColumn: column)

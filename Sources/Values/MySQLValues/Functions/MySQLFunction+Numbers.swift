@@ -44,6 +44,13 @@ extension MySQLFunction {
       }
       return a[0]
     },
+    // Calls one of the two checks above, and warns instead of failing. Only compute nodes run it.
+    MySQLFunction("_only_warning", "tt|t>t") { a in
+      do throws(SQLError) { _ = try call(a.text(0), Array(a.values.dropFirst()), a.context) } catch {
+        a.context.warn?(error)
+      }
+      return a[1]
+    },
     MySQLFunction("_fixed", "fi>t") { a in .text(MySQLValue.text(a.double(0), scale: min(38, max(0, a.small(1))))) },
     // The last argument says whether it truncates.
     MySQLFunction("_round_double", "fii>f") { a in

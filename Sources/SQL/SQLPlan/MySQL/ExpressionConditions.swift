@@ -1,0 +1,54 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// The errors and warnings of expressions outside of INSERT and UPDATE.
+struct ExpressionConditions: AnalyzerPart {
+  /// Each checked division copies its dividend, so only this many are nested.
+  private static let maximumNesting = 4
+  private static let checkedDivisor = "checked divisor"
+
+  let analyzer: Analyzer
+
+  /// In a stored program, a division by zero fails a strict assignment, and warns elsewhere. NULL can be divided by zero.
+  func divisor(_ value: TypedExpression, of dividend: TypedExpression) -> TypedExpression {
+    guard let mode = analyzer.mysql, mode.isSuperset(of: [.assigns, .errorForDivisionByZero]), typing.hasExactFunctions,
+      mode.contains(.strictComparisons) || analyzer.isProgramExpression, analyzer.rangeTable.entries.isEmpty,
+      value.literal.map({ MySQLValue($0, value.type).double() == 0 }) != false,
+      !value.isVolatile, !dividend.isVolatile, !dividend.callsRoutine, nesting(dividend) < Self.maximumNesting
+    else { return value }
+    let checked = call("_divisor", [value], value.type, onlyWarns: !mode.contains(.strictComparisons))
+    return typing.call(
+      Self.checkedDivisor, [dividend, checked], value.type, .inline("(CASE WHEN ($1) IS NOT NULL THEN $2 END)"))
+  }
+
+  private func nesting(_ value: TypedExpression) -> Int {
+    let inner = value.children.map(nesting).max() ?? 0
+    return if case .call(let call) = value, call.signature.name == Self.checkedDivisor { inner + 1 } else { inner }
+  }
+
+  /// Warns unless the whole text is a number of this kind.
+  func numericText(_ value: TypedExpression, kind: String) throws(SQLError) -> TypedExpression {
+    if let text = value.literal, (try? MySQLFunction.call("_numeric_text", [text, .text(kind)], .standard)) != nil {
+      return value
+    }
+    return call("_numeric_text", [try typing.resolveUnknown(value), .text(kind)], .text, onlyWarns: true)
+  }
+
+  /// Warns of a decimal constant that no integer can hold.
+  func noteCast(of value: TypedExpression, to type: MySQLType) {
+    guard type.name == .bigint, value.kind == .decimal, let text = value.literal?.textValue,
+      case let whole = text.prefix(while: { $0 != "." }), Int64(whole) == nil, UInt64(whole) == nil
+    else { return }
+    let target = type.isUnsigned ? "UNSIGNED INT" : "INT"
+    analyzer.warnings.append(
+      SQLError(mysql: 1916, "Got overflow when converting '\(text)' to \(target). Value truncated"))
+  }
+
+  private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType, onlyWarns: Bool)
+    -> TypedExpression
+  {
+    let names = onlyWarns ? ["_only_warning", check] : [check]
+    return typing.call(names[0], names.map { .text($0) } + arguments, type, .mysqlCall)
+  }
+}
