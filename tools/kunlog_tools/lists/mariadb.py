@@ -3,14 +3,15 @@
 import re
 from collections.abc import Iterator
 
-from .trials import Entry, Trials, Verdict, matching, on_shard, variations
+from .mariadb_effects import EFFECTS, HARMLESS
+from .trials import Effect, Entry, Trials, Verdict, matching, on_shard, variations
 
 TOPICS = """
   SELECT replace(t.name, '\\\\', '') FROM mysql.help_topic t JOIN mysql.help_category c USING (help_category_id)
   WHERE c.name RLIKE '{}'"""
 FUNCTIONS = f"SELECT `function` FROM information_schema.sql_functions UNION {TOPICS.format('Functions')} ORDER BY 1"
 VARIABLES = """
-  SELECT lower(variable_name), variable_type FROM information_schema.system_variables ORDER BY 1"""
+  SELECT lower(variable_name), variable_type, enum_value_list FROM information_schema.system_variables ORDER BY 1"""
 MODES = "SELECT enum_value_list FROM information_schema.system_variables WHERE variable_name = 'SQL_MODE'"
 VIEWS = """
   SELECT concat(table_schema, '.', lower(table_name)) FROM information_schema.tables
@@ -77,10 +78,18 @@ def functions(trials: Trials) -> Iterator[Entry]:
             yield entry(trials, name, forms(trials, name))
 
 
+def other_values(name: str, kind: str, choices: str) -> list[str]:
+    if choices and kind != "FLAGSET":
+        return [f"'{choice}'" for choice in choices.split(",")]
+    return [f"@@{name} + 1" if "INT" in kind else f"@@{name}"]
+
+
 def settings(trials: Trials) -> Iterator[Entry]:
-    for name, kind in trials.listed(VARIABLES):
-        changes = [f"SET SESSION {name} = {value}" for value in (["ON", "OFF"] if kind == "BOOLEAN" else [f"@@{name}"])]
-        yield Entry(name, *trials.setting(f"SELECT @@{name}", changes, f"SET SESSION {name} = DEFAULT"))
+    for name, kind, choices in trials.listed(VARIABLES):
+        effect = EFFECTS.get(name, Effect())
+        changes = [f"SET SESSION {name} = {value}" for value in effect.values or other_values(name, kind, choices)]
+        reset = f"SET SESSION {name} = DEFAULT"
+        yield Entry(name, *trials.setting(f"SELECT @@{name}", changes, reset, effect.uses, matching(HARMLESS, name)))
 
 
 def modes(trials: Trials) -> Iterator[Entry]:

@@ -44,7 +44,7 @@ class Entry:
 @dataclass(frozen=True)
 class Effect:
     """Statements whose answers depend on a setting."""
-    uses: Sequence[str] = ()
+    uses: Sequence[str | Step] = ()
     # Needed unless the reference lists the setting's values.
     values: Sequence[str] = ()
 
@@ -118,7 +118,7 @@ class Trials:
         return (Verdict.WORKS, "") if answered else refusals[0] if refusals else (Verdict.UNTRIED, "")
 
     def setting(
-            self, show: str, changes: Iterable[str], reset: str, uses: Sequence[str] = (), why_harmless: str | None = None
+            self, show: str, changes: Iterable[str], reset: str, uses: Sequence[str | Step] = (), why_harmless: str | None = None
     ) -> tuple[Verdict, str]:
         """A setting that can be changed works only if `uses` have the reference's answers after each change."""
         if (found := self.kunlog.run(Step(show))).sqlstate:
@@ -131,7 +131,7 @@ class Trials:
                 continue
             is_changeable = True
             if not (found := self.kunlog.run(Step(sql))).sqlstate:
-                verdicts += [self.use(sql, Step(use), expected) for use in uses]
+                verdicts += [self.use(sql, Step(use) if isinstance(use, str) else use, expected) for use in uses]
             elif found.sqlstate in FAULTS:
                 verdicts.append(failed(sql, found))
             elif not expected.sqlstate:
