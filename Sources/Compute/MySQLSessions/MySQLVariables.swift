@@ -207,15 +207,17 @@ package struct MySQLVariables: Sendable {
   private static let modes: KeyValuePairs<String, MySQLMode> = [
     "REAL_AS_FLOAT": .realAsFloat, "PIPES_AS_CONCAT": .pipesAsConcat, "ANSI_QUOTES": .ansiQuotes, "IGNORE_SPACE": [],
     "ONLY_FULL_GROUP_BY": .onlyFullGroupBy, "NO_UNSIGNED_SUBTRACTION": .noUnsignedSubtraction,
-    "NO_DIR_IN_CREATE": [], "ANSI": [], "NO_AUTO_VALUE_ON_ZERO": .noAutoValueOnZero,
+    "NO_DIR_IN_CREATE": [], "MYSQL323": [], "MYSQL40": [], "ANSI": [], "NO_AUTO_VALUE_ON_ZERO": .noAutoValueOnZero,
     "NO_BACKSLASH_ESCAPES": .noBackslashEscapes, "STRICT_TRANS_TABLES": .strict, "STRICT_ALL_TABLES": .strict,
     "NO_ZERO_IN_DATE": [], "NO_ZERO_DATE": .noZeroDate, "ALLOW_INVALID_DATES": .allowInvalidDates,
     "ERROR_FOR_DIVISION_BY_ZERO": .errorForDivisionByZero,
-    "TRADITIONAL": [], "NO_AUTO_CREATE_USER": [], "NO_ENGINE_SUBSTITUTION": [],
+    "TRADITIONAL": [], "NO_AUTO_CREATE_USER": [], "HIGH_NOT_PRECEDENCE": .highNotPrecedence,
+    "NO_ENGINE_SUBSTITUTION": [],
     "SIMULTANEOUS_ASSIGNMENT": .simultaneousAssignment, "TIME_ROUND_FRACTIONAL": .roundsTimes,
   ]
   private static let combinedModes = [
     "ANSI": ["REAL_AS_FLOAT", "PIPES_AS_CONCAT", "ANSI_QUOTES", "IGNORE_SPACE"],
+    "MYSQL323": ["HIGH_NOT_PRECEDENCE"], "MYSQL40": ["HIGH_NOT_PRECEDENCE"],
     "TRADITIONAL": [
       "STRICT_TRANS_TABLES", "STRICT_ALL_TABLES", "NO_ZERO_IN_DATE", "NO_ZERO_DATE", "ERROR_FOR_DIVISION_BY_ZERO",
       "NO_AUTO_CREATE_USER", "NO_ENGINE_SUBSTITUTION",

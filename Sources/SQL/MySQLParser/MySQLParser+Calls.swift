@@ -28,6 +28,9 @@ extension MySQLParser {
       call.arguments.append(
         try limit().map { .row([separator, $0.offset ?? .integer(0), $0.count], location: -1) } ?? separator)
     }
+    if call.name == ["json_arrayagg"], let (offset, count) = try limit() {
+      call.arguments.append(.row([.string(","), offset ?? .integer(0), count], location: -1))
+    }
     if call.name == ["char"], ["utf16", "utf32", "ucs2"].contains(where: { take("using", $0) }) {
       (call.name, call.arguments) = (["chr"], call.arguments + [.integer(-1)])
     }
@@ -73,7 +76,7 @@ extension MySQLParser {
     case "values", "value":
       var column = try name()
       while take(".") { column = try name() }
-      return .column(["excluded", column], isStar: false, location: -1)
+      return isInUpsert ? .column(["excluded", column], isStar: false, location: -1) : .call("coalesce", .null)
     case "nextval", "lastval", "setval": return try sequenceCall(function)
     case "row": return .row(try expressions(), location: -1)
     case "match":

@@ -34,7 +34,7 @@ extension MySQLParser {
     let outer = depth
     defer { depth = outer }
     try descend()
-    if take("not") { return .not(try comparison(), location: -1) }
+    if key == "not", !mode.contains(.highNotPrecedence), take("not") { return .not(try comparison(), location: -1) }
     var value = try predicate()
     while let symbol = take(any: "=", "<>", "!=", "<", "<=", ">", ">=", "<=>", "is") {
       try descend()
@@ -119,8 +119,15 @@ extension MySQLParser {
     let outer = depth
     defer { depth = outer }
     try descend()
+    if mode.contains(.highNotPrecedence), take("not") {
+      // Stored texts are read without that mode.
+      guard session != nil, programScope == nil else {
+        throw unsupported("NOT in a definition under HIGH_NOT_PRECEDENCE")
+      }
+      return .not(try unary(), location: -1)
+    }
     switch take(any: "-", "+", "~", "!", "binary", "_binary") {
-    case "-" where token.kind == .number: return try number(sign: "-")
+    case "-" where token.kind == .number && peek().key != "collate": return try number(sign: "-")
     case "-": return .binary(["-"], left: nil, right: try unary(), location: -1)
     case "+": return try unary()
     case "~": return .call("_~", try unary())

@@ -20,7 +20,7 @@ extension MySQLParser {
     var query = try setOperations(onlyIntersect: false)
     let isOrdered = key == "order"
     let order = try order()
-    var isNested = query.limit != nil && (isOrdered || key == "limit")
+    var isNested = (query.limit ?? query.offset) != nil && (isOrdered || ["limit", "offset", "fetch"].contains(key))
     if case .setOperation = query.body, order.contains(where: \.isComputed) { isNested = true }
     if isNested {
       let inner = FromItem.subquery(query, isLateral: false, alias: TableAlias(name: "query"), location: -1)
@@ -94,7 +94,12 @@ extension MySQLParser {
         try parser.expect("as")
         if isRecursive { parser.commonTables.append(name) }
         defer { parser.commonTables.append(name) }
-        return CommonTable(name: name, columnNames: columns, statement: .select(try parser.enclosedQuery()))
+        var table = CommonTable(name: name, columnNames: columns, statement: .select(try parser.enclosedQuery()))
+        if isRecursive, parser.take("cycle") {
+          table.cycleColumns = try parser.list { try $0.name() }
+          try parser.expect("restrict")
+        }
+        return table
       })
   }
 
@@ -129,10 +134,11 @@ extension MySQLParser {
     try expect("select")
     var core = SelectCore(targets: [])
     while let word = take(
-      any: "all", "distinct", "distinctrow", "sql_calc_found_rows", "high_priority", "straight_join", "sql_cache",
+      any: "all", "distinct", "distinctrow", "unique", "sql_calc_found_rows", "high_priority", "straight_join",
+      "sql_cache",
       "sql_no_cache", "sql_small_result", "sql_big_result", "sql_buffer_result")
     {
-      if word.hasPrefix("distinct") { core.distinct = .all }
+      if word.hasPrefix("distinct") || word == "unique" { core.distinct = .all }
       if word == "sql_calc_found_rows" { parsed.countsAllRows = true }
     }
     core.targets = try list { try $0.target() }
@@ -232,6 +238,7 @@ extension MySQLParser {
       try expect("}")
       return item
     }
+    if key == "json_table", take("json_table", "(") { return try jsonTable() }
     let isLateral = peek().key == "(" && take("lateral")
     if isAtSubquery || key == "(" && peek().key == "values" {
       let (start, query) = (location, try enclosedQuery())
@@ -290,7 +297,7 @@ extension SortItem {
 
   fileprivate var isComputed: Bool {
     switch expression {
-    case .column, .constant: false
+    case .column, .constant(.integer, _): false
     default: true
     }
   }

@@ -12,6 +12,8 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let ansiQuotes = MySQLMode(rawValue: 32)
   package static let pipesAsConcat = MySQLMode(rawValue: 64)
   package static let noBackslashEscapes = MySQLMode(rawValue: 128)
+  /// NOT binds as tightly as `!`.
+  package static let highNotPrecedence = MySQLMode(rawValue: 1 << 21)
   /// The client wants to know how many rows an update has found, not how many it has changed.
   package static let foundRows = MySQLMode(rawValue: 256)
   /// All values of SET are computed from the old row.

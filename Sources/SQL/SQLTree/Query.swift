@@ -83,6 +83,8 @@ package struct CommonTable: Sendable, Hashable {
   package var columnNames: [String]
   package var materialization: Materialization
   package var tracking: [Tracking] = []
+  /// MariaDB's CYCLE … RESTRICT: a row is dropped if an earlier one has the same values in these columns.
+  package var cycleColumns: [String] = []
   /// SELECT, or INSERT/UPDATE/DELETE … RETURNING.
   package var statement: Statement
   package var location: SourceLocation

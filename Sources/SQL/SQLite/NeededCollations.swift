@@ -16,6 +16,7 @@ enum NeededCollations {
   }
 
   static func collation(named name: String, context: SessionContext? = nil) -> Collation? {
+    if name == "PG_ALL_EQUAL" { return Collation(name) { _, _ in 0 } }
     if let compare = TextCollation(sqliteName: name)?.comparison { return Collation(name) { compare($0, $1) } }
     if name.hasPrefix(SQLType.localeCollationPrefix) {
       let words = name.dropFirst(SQLType.localeCollationPrefix.count).split(separator: "_" as Character)

@@ -3,7 +3,7 @@ import SQLTypes
 /// Functions that translated SQL calls and PostgreSQL does not have, see `PlannerFunctions.translation` in SQLPlan.
 package enum TranslationFunctions {
   package static let scalars =
-    [raise, recursionRow, arrayBuild, arrayElement, arrayRows] + IndexKeyFunctions.all
+    [raise, recursionRow, pack, unpack, collationKey, arrayBuild, arrayElement, arrayRows] + IndexKeyFunctions.all
 
   /// `pg_recursion_row()`: true. SQLite passes the rows of a recursive query on without keeping them, so an endless one
   /// would never end. Each row counts as if it were kept, as in PostgreSQL.
@@ -11,6 +11,34 @@ package enum TranslationFunctions {
     (_, _) throws(SQLError) in
     try MemoryBudget.current?.take(96)
     return .boolean(true)
+  }
+
+  /// `pg_pack(value)`: any value as a text, from which `pg_unpack` restores it.
+  private static let pack = ScalarFunction("pg_pack", 1, isStrict: false) { (arguments, _) throws(SQLError) in
+    switch arguments[0] {
+    case .null: .text("n")
+    case .integer(let number): .text("i\(number)")
+    case .real(let number): .text("r\(number.bitPattern)")
+    case .text(let text): .text("t" + text)
+    case .blob(let bytes): .text("b" + ByteaText.hexadecimal(bytes))
+    }
+  }
+
+  private static let unpack = ScalarFunction("pg_unpack", 1) { (arguments, _) throws(SQLError) in
+    let bytes = Array(arguments.text(0).utf8)
+    let text = String(decoding: bytes.dropFirst(), as: UTF8.self)
+    switch Unicode.Scalar(bytes.first ?? 0) {
+    case "i": return .integer(Int64(text) ?? 0)
+    case "r": return .real(Double(bitPattern: UInt64(text) ?? 0))
+    case "t": return .text(text)
+    case "b": return .blob(try ByteaText.parseHexadecimal(bytes.dropFirst()))
+    default: return .null
+    }
+  }
+
+  /// `pg_collation_key(text, collation)`: the same for texts that the collation takes for equal.
+  private static let collationKey = ScalarFunction("pg_collation_key", 2) { (arguments, _) throws(SQLError) in
+    CollationKey.key(arguments[0], collation: arguments.text(1))
   }
 
   /// `pg_raise(state, message)` fails with that error.

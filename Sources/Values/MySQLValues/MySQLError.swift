@@ -84,7 +84,7 @@ package struct MySQLError: Sendable, Equatable {
     .checkViolation: 4025, .invalidJSONText: 4025, .generatedValueTaken: 1467, .numericValueOutOfRange: 1690,
     .queryCanceled: 1317, .groupingError: 1111, .invalidArgumentForNtile: 4024, .invalidArgumentForNthValue: 1210,
     .programLimitExceeded: 1041, .withCheckOptionViolation: 1369, .windowingError: 4015,
-    .invalidRowCountInLimitClause: 1210,
+    .invalidRowCountInLimitClause: 1210, .invalidRecursion: 1235,
     .invalidRowCountInResultOffsetClause: 1210,
   ]
 

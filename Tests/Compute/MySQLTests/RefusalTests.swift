@@ -12,6 +12,8 @@ private let statements = """
   comment | SELECT /* a | the comment is not closed
   text | SELECT a~ | Invalid utf8mb4 character string outside of quotes. SET NAMES tells the server another character set
   string | SELECT _utf8mb4 x'ff' | Invalid utf8mb4 character string: 'FF'
+  unary | CREATE VIEW v AS SELECT NOT 1 | under HIGH_NOT_PRECEDENCE
+  documentPath | SELECT * FROM JSON_TABLE('1', 'a' COLUMNS (n FOR ORDINALITY)) j | Syntax error in JSON path 'a'
   call | SELECT _f(1) | function _f does not exist
   element | CREATE TABLE t (a int, SPATIAL KEY (a)) | a spatial index
   column | CREATE TABLE t (a int ON UPDATE 1) | Invalid ON UPDATE clause for 'a' column
@@ -120,7 +122,10 @@ func refusedMySQLStatements() {
         return
       }
       var script = MySQLScript(parts[1].utf8.map { $0 == UInt8(ascii: "~") ? 0xff : $0 })
-      _ = try MySQLParser.parse(script.next([]).text, mode: [], arguments: [.init(.integer(1), .int8)]) { _ in nil }
+      _ = try MySQLParser.parse(
+        script.next([]).text, mode: parts[0] == "unary" ? .highNotPrecedence : [],
+        arguments: [.init(.integer(1), .int8)]
+      ) { _ in nil }
     }
     #expect(error?.message.contains(parts[2]) == true, "\(line.prefix(100))")
   }

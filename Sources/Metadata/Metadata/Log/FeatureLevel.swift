@@ -156,6 +156,8 @@ package enum FeatureLevel {
   package static let exactLocales: UInt32 = 25
   /// Aggregates with DISTINCT compare texts by their collation.
   package static let collatedAggregates: UInt32 = 21
+  /// MySQL's queries have CYCLE, and DISTINCT over several arguments follows the collation of each.
+  package static let mysqlQueries: UInt32 = 25
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.
   package static let joinColumnOrder: UInt32 = 21
 }

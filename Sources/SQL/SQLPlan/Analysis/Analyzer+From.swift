@@ -57,6 +57,8 @@ extension Analyzer {
         && !neighbours(scope, outer: outer).isDisjoint(with: QueryWalker.outerRelations(of: query, rangeTable))
       let id = rangeTable.add(query, name: alias.name, isLateral: usesNeighbours)
       return (.relation(id), [try scopeItem(id, alias.name, alias, at: location)])
+    case .function(let calls, _, _, let alias?, _, _) where mysql != nil && calls[0].name == ["_json_table"]:
+      return try JSONTable(analyzer: self).item(calls[0], alias, scope)
     case .function(let calls, _, let hasOrdinality, let alias, let columns, let location):
       if calls.count == 1, !hasOrdinality, let select = try wordStatistics(calls[0]) {
         return try fromItem(
@@ -569,6 +571,8 @@ extension Analyzer {
     let sides = requireReading(try [only(leftColumns, "left"), only(rightColumns, "right")])
     let (left, right) = (sides[0], sides[1])
     let test = try expressions.userOperators.comparison(["="], left.expression, right.expression, at: join.location)
+    // MySQL's common column keeps the type that it has in the first table.
+    guard mysql == nil else { return (test, join.kind == .right ? right : left) }
     let type = try typing.commonType(
       [left.expression, right.expression], context: "JOIN/USING", at: join.location)
     let a = try typing.coerceToCommon(left.expression, type, context: "JOIN/USING", at: join.location)

@@ -1,3 +1,4 @@
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -46,7 +47,11 @@ extension Analyzer {
   ) throws(SQLError) -> TypedExpression? {
     guard let expression else { return nil }
     clause = kind
-    let typed = try expressions.analyze(expression, scope)
+    var typed = try expressions.analyze(expression, scope)
+    // MySQL's parameter can be a string, or larger than a bigint.
+    if mysql != nil, let value = typed.literal, value.textValue != nil {
+      typed = .integer(Int(max(-1, min(0x1p61, MySQLValue(value, typed.type).double().rounded()))))
+    }
     let place = location(expression)
     let own = Set(scope.items.flatMap { $0.columns.flatMap { $0.expression.relations } })
     guard typed.relations.isDisjoint(with: own) || typed.hasSubquery else {
@@ -89,6 +94,8 @@ extension Analyzer {
       }
       let query = try analyzeQuery(select, parent: scope)
       var common = try define(table, query, scope)
+      _ = try columnsOutsideCycle(of: table, commonTables[common.id].columns)
+      if !table.cycleColumns.isEmpty, case .setOperation = query.body { throw unsupported("CYCLE without a recursion") }
       if mysql != nil {
         common.query = typing.addingHiddenColumns(for: query.columns.indices, to: query).query
         commonQueries[common.id] = common.query

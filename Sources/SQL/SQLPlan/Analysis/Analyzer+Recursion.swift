@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -9,6 +10,7 @@ extension Analyzer {
   ) throws(SQLError) -> CommonTableQuery {
     let (isAll, left, right) = try recursiveTerms(table, select)
     var first = try analyzeQuery(left, parent: scope)
+    if mysql != nil { first = try withFixedScales(first) }
     let id = commonTables.count
     let columns = try commonColumns(table, first)
     commonTables.append((table.name, columns))
@@ -44,7 +46,33 @@ extension Analyzer {
     try addTracking(table, id, &first, &second)
     let body = Query.Body.setOperation(.union, isAll: isAll, left: first, right: second)
     let query = Query(body: body, columns: first.columns, outputRelation: rangeTable.addOutput(first.columns))
-    return CommonTableQuery(id: id, name: table.name, query: query, isRecursive: true)
+    return CommonTableQuery(
+      id: id, name: table.name, query: query, isRecursive: true,
+      uncomparedColumns: try columnsOutsideCycle(of: table, columns))
+  }
+
+  /// In MySQL, a decimal literal in the first rows gives its scale to the column.
+  private func withFixedScales(_ first: Query) throws(SQLError) -> Query {
+    let types = first.columns.enumerated().map { index, column in
+      column.type == .numeric ? SQLType.decimal(first.values(ofColumn: index).map(\.scale)) : column.type
+    }
+    return try coerceColumns(first, types, context: "UNION")
+  }
+
+  /// The places of the columns that CYCLE … RESTRICT does not name; empty without that clause.
+  func columnsOutsideCycle(of table: CommonTable, _ columns: [RangeTable.Column]) throws(SQLError) -> [Int] {
+    guard !table.cycleColumns.isEmpty else { return [] }
+    try requireLevel(FeatureLevel.mysqlQueries, for: "CYCLE", at: table.location)
+    var rest = Array(columns.indices)
+    for name in table.cycleColumns {
+      guard let place = rest.firstIndex(where: { isSameName(columns[$0].name, name) }) else {
+        let isRepeated = columns.contains { isSameName($0.name, name) }
+        throw failure(isRepeated ? .duplicateColumn : .undefinedColumn, "invalid column \"\(name)\" in CYCLE").about(
+          name)
+      }
+      rest.remove(at: place)
+    }
+    return rest
   }
 
   /// SQLite allows no subquery around the term, so its values are converted before DISTINCT.
@@ -79,6 +107,7 @@ extension Analyzer {
         "recursive query \"\(name)\" does not have the form non-recursive-term UNION [ALL] recursive-term",
         at: table.location)
     }
+    if mysql != nil, right.references(to: name) == 0 { swap(&left, &right) }
     guard left.references(to: name) == 0 else { throw refused("within its non-recursive term") }
     guard right.references(to: name) == 1 else { throw refused("more than once") }
     if right.mentionsInOuterJoin(name) { throw refused("within an outer join") }
@@ -96,7 +125,7 @@ extension Analyzer {
       left.with ?? select.with,
       right.with ?? (select.with?.tables.contains { right.references(to: $0.name) > 0 } == true ? select.with : nil)
     )
-    return (isAll, left, right)
+    return (isAll && table.cycleColumns.isEmpty, left, right)
   }
 }
 

@@ -34,7 +34,7 @@ extension Analyzer {
     var orderBy: [SortKey] = []
     for item in statement.orderBy {
       let key = try targetOrInput(item.expression, .orderBy, core, targets, columns, scope)
-      orderBy.append(try expressions.sortKey(item, key))
+      orderBy.append(try expressions.sortKey(item, key.assignedValue(in: targets) ?? key))
     }
     let otherLocations = columnLocations
     clause = .groupBy
@@ -90,6 +90,9 @@ extension Analyzer {
     if orderBy.isEmpty, statement.limit != nil || statement.locking.isEmpty && !scope.hasOuterItems {
       query.orderBy = MatchRanks(analyzer: self).order(of: select)
     }
+    if mysql != nil, query.orderBy.isEmpty {
+      query.orderBy = try QueryForms(analyzer: self, scope: scope).orderOfGroups(select)
+    }
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
   }
 
@@ -142,8 +145,8 @@ extension Analyzer {
     if isExpandedLate {
       return try rangeTable.run(SetFunctions.self) { $0.expandingLate(query, select, functions: functions) }
     }
-    return try rangeTable.run(LiftedGroups.self) {
-      $0.lifted(query, aggregates: scope.aggregates, relation: scope.aggregatesRelation)
+    return try rangeTable.run(LiftedGroups.self) { [isForDisplay] in
+      $0.lifted(query, aggregates: scope.aggregates, relation: scope.aggregatesRelation, isForDisplay: isForDisplay)
     }
   }
 

@@ -176,6 +176,7 @@ extension Planner {
       throw analyzer.failure(.syntaxError, "CREATE VIEW specifies more column names than columns")
     }
     var columns: [ViewDefinition.Column] = []
+    let columnNames = columnNames.isEmpty && select.mysql != nil ? query.uniqueNames : columnNames
     for (index, column) in query.columns.enumerated() {
       let name = index < columnNames.count ? columnNames[index] : column.name
       guard !columns.contains(where: { $0.name == name }) else {

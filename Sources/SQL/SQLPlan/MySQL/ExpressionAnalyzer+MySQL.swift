@@ -33,6 +33,9 @@ extension ExpressionAnalyzer {
       let isLax = operands[0].kind.isNumber && operands.dropFirst().allSatisfy { $0.literal != nil }
       let values = try isLax ? typing.withoutStrictComparisons(comparable) : comparable()
       return .inList(values[0], Array(values.dropFirst()), isNegated: isNegated)
+    case .collate(.function(let cast), let name, _):
+      try QueryForms(analyzer: analyzer, scope: scope).checkCollation(name, of: cast)
+      return nil
     case .subquery(let subquery): return typing.drawingForEachRow(try analyzer.subquery(subquery, scope), of: scope)
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }

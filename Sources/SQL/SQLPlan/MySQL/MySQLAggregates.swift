@@ -9,14 +9,38 @@ struct MySQLAggregates: AnalyzerPart {
 
   /// nil for another function.
   func value(of call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    guard let value = try composed(call, scope) else { return nil }
+    guard scope.hasOuterItems else { return value }
+    var columns: [TypedExpression: TypedExpression] = [:]
+    for part in value.aggregates.map(TypedExpression.aggregate) {
+      let relations = QueryWalker.outerRelations(of: part, analyzer.rangeTable)
+      guard let owner = try expressions.owner(ofAggregateOver: relations, scope, at: call.location) else { continue }
+      let column = try expressions.column(for: part, of: owner, at: call.location)
+      columns[part] = typing.declaring(column, as: typing.declaredType(of: part))
+    }
+    return columns.isEmpty ? value : value.replacing(columns)
+  }
+
+  /// One of PostgreSQL's aggregates. If it belongs to an outer query, it goes there only when `value` has completed it.
+  private func function(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    let value = try expressions.function(call, scope)
+    guard case .column(let relation, _, _) = value,
+      let owner = sequence(first: scope, next: \.parent).first(where: { $0.aggregatesRelation == relation })
+    else { return try typing.collated(value) }
+    return try typing.collated(owner.aggregates.removeLast())
+  }
+
+  private func composed(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
     let (name, a) = (call.name[0], call.arguments)
     func aggregate(_ name: String, _ arguments: Expression...) throws(SQLError) -> TypedExpression {
       var other = call
       (other.name, other.arguments) = ([name], arguments)
       if ["min", "max"].contains(call.name[0]) { other.isDistinct = false }
-      return try typing.collated(expressions.function(other, scope))
+      return try function(other, scope)
     }
     switch (name, a.count) {
+    case ("_distinct_key", _): return try distinctKey(expressions.all(a, scope))
+    case ("_joinable", 1): return try joinable(expressions.analyze(a[0], scope))
     case ("count", 2...):
       return try aggregate(
         name,
@@ -25,7 +49,7 @@ struct MySQLAggregates: AnalyzerPart {
           branches: [
             CaseBranch(
               condition: .and(a.map { .isNull($0, isNegated: true, location: -1) }, location: -1),
-              result: Self.call("concat", a.map { Self.call("quote", [$0]) }))
+              result: Self.call("_distinct_key", a))
           ], otherwise: nil, location: -1))
     case ("sum", 1), ("avg", 1):
       let sum = try total(aggregate("sum", Self.call("_number", a)))
@@ -46,26 +70,39 @@ struct MySQLAggregates: AnalyzerPart {
     case ("group_concat", 2...):
       let isSorted = call.isDistinct || !call.orderBy.isEmpty
       let parts = a.dropLast().map { isSorted ? Self.call("_bit_number", [$0]) : $0 }
-      let text = try joined(Self.cast(Self.call("concat", parts), .longtext), by: a[a.count - 1], call, scope)
+      let text = try joined(Self.call("_joinable", [Self.call("concat", parts)]), by: a[a.count - 1], call, scope)
       return try RevisedCalls(analyzer)?.limited(text) ?? text
-    case ("json_arrayagg", 1), ("json_objectagg", 2):
-      let isArray = a.count == 1
+    case ("json_arrayagg", 1...2), ("json_objectagg", 2):
+      let isArray = name == "json_arrayagg"
+      var separator = Self.string(isArray ? "," : ", ")
+      if isArray, a.count == 2 {
+        guard case .row(let options, _) = a[1], options.count == 3 else { return nil }
+        separator = a[1]
+      }
       let item = Self.call(
         "concat",
         (isArray ? [] : [Self.call("json_quote", [Self.cast(a[0], .longtext)]), Self.string(":")]) + [
-          Self.call("json_text", a.suffix(1))
+          Self.call("json_text", [a[isArray ? 0 : 1]])
         ])
       return try typing.apply(
         "concat",
         [
-          .text(isArray ? "[" : "{"), joined(item, by: Self.string(isArray ? "," : ", "), call, scope),
+          .text(isArray ? "[" : "{"), joined(item, by: separator, call, scope),
           .text(isArray ? "]" : "}"),
         ], .json)
-    case ("lag", 2...), ("lead", 2...), ("nth_value", 2), ("ntile", 1):
+    case ("lag", _), ("lead", _), ("nth_value", 2), ("first_value", 1), ("last_value", 1), ("ntile", 1):
       var other = call
       let place = name == "ntile" ? 0 : 1
-      other.arguments[place] = .cast(a[place], TypeName(name: ["pg_catalog", "int4"]), location: -1)
-      return try expressions.function(other, scope)
+      if place < a.count {
+        other.arguments[place] = .cast(a[place], TypeName(name: ["pg_catalog", "int4"]), location: -1)
+      }
+      let value = try function(other, scope)
+      // The result has the scale and the fraction of a second of its argument.
+      guard case .window(var window) = value, a.count < 3, window.arguments[0].type.oid == window.type.oid else {
+        return value
+      }
+      window.type = window.arguments[0].type
+      return .window(window)
     default:
       return name == "grouping" || catalog.functions(named: name).contains { $0.kind != .function }
         ? try expressions.function(call, scope) : nil
@@ -107,25 +144,56 @@ struct MySQLAggregates: AnalyzerPart {
     func aggregate(_ name: String, _ arguments: Expression...) throws(SQLError) -> TypedExpression {
       var other = call
       (other.name, other.arguments, other.isDistinct, other.orderBy) = ([name], arguments, false, order)
-      return try expressions.function(other, scope)
+      return try function(other, scope)
     }
     let options = if case .row(let items, _) = separator { items } else { [separator] }
-    guard call.isDistinct || options.count > 1 else { return try aggregate("string_agg", item, separator) }
-    let values = try aggregate("array_agg", item)
-    let type = values.children.first?.type ?? .text
-    let head = [.integer(type.folding?.argument ?? 0), values, try expressions.analyze(options[0], scope)]
+    let isPlain = !call.isDistinct && options.count == 1
+    var values = try isPlain ? aggregate("string_agg", item, separator) : aggregate("array_agg", item)
+    let (type, isBinary) = (values.children.first?.type ?? .text, values.children.first.map(Self.isHexadecimal) == true)
+    func result(_ text: TypedExpression) throws(SQLError) -> TypedExpression {
+      try isBinary ? typing.mysqlFunction("unhex", [text]) : text
+    }
+    var between = try expressions.analyze(options[0], scope)
+    if isBinary { between = try typing.mysqlFunction("hex", [between]) }
+    if isPlain {
+      if isBinary { values = values.replacing([values.children[1]: between]) }
+      return try result(values)
+    }
     guard options.count > 1 || parts.count > 1 && analyzer.hasRevisedCalls else {
-      return try typing.apply("_join_distinct", head, type)
+      return try result(typing.apply("_join_distinct", [.integer(type.folding?.argument ?? 0), values, between], type))
     }
     try requireLevel(FeatureLevel.mysqlFunctions, for: "LIMIT in GROUP_CONCAT", at: call.location)
-    // Without the quotes, 1 and 23 would equal 12 and 3.
-    let key =
-      parts.count == 1 ? item : Self.cast(Self.call("concat", parts.map { Self.call("quote", [$0]) }), .longtext)
+    let keys =
+      try call.isDistinct
+      ? aggregate("array_agg", parts.count == 1 ? item : Self.call("_distinct_key", parts)) : .text("{}")
     let bounds = try expressions.all(Array(options.dropFirst()), scope).map { bound throws(SQLError) in
       try typing.converted(bound, to: .int8)
     }
-    return try typing.apply(
-      "_join_part", head + [call.isDistinct ? aggregate("array_agg", key) : .text("{}")] + bounds, type)
+    let collation = TypedExpression.integer(keys.children.first?.type.folding?.argument ?? 0)
+    return try result(typing.apply("_join_part", [collation, values, between, keys] + bounds, type))
+  }
+
+  /// A text that is the same for equal lists of values. Without the quotes, 1 and 23 would equal 12 and 3.
+  private func distinctKey(_ values: [TypedExpression]) throws(SQLError) -> TypedExpression {
+    let hasKeys = planner.image.featureLevel >= FeatureLevel.mysqlQueries
+    let parts = try values.map { value throws(SQLError) in
+      var key = try value.kind == .bytes || typing.isBit(value) ? typing.mysqlFunction("hex", [value]) : value
+      if hasKeys, value.kind == .text, let collation = value.type.equalityCollation {
+        key = typing.call("collation key", [value, .text(collation)], .text, .sqlite("pg_collation_key"))
+      }
+      return try typing.mysqlFunction("quote", [key])
+    }
+    return try typing.mysqlFunction("concat", parts, as: hasKeys ? .text : nil)
+  }
+
+  /// An item of GROUP_CONCAT. Bytes are joined as their hexadecimal digits.
+  private func joinable(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard value.kind == .bytes else { return value }
+    return typing.call("_joinable", [try typing.mysqlFunction("hex", [value])], .text, .inline("($1)"))
+  }
+
+  private static func isHexadecimal(_ item: TypedExpression) -> Bool {
+    if case .call(let call) = item.unwrapped { call.signature.name == "_joinable" } else { false }
   }
 
   /// A number in ORDER BY is the position of an argument. DISTINCT sorts by all arguments.

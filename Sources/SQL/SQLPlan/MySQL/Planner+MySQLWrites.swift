@@ -51,6 +51,15 @@ extension WriteAnalyzer {
       || !PostponedForeignKey.all(of: table.id, image).isEmpty
   }
 
+  /// FROM for an INSERT into a view with a join, which cannot read or change rows; nil for other statements.
+  func joinedView(of insert: InsertStatement) throws(SQLError) -> [FromItem]? {
+    guard !insert.columns.isEmpty, !insert.replaces, insert.returning.isEmpty,
+      insert.onConflict?.action ?? .nothing == .nothing,
+      try isJoinedView(insert.table)
+    else { return nil }
+    return [.table(insert.table, alias: nil)]
+  }
+
   /// Whether REPLACE may delete a row that others refer to.
   func replacesReferenced(_ insert: InsertStatement) throws(SQLError) -> Bool {
     guard insert.replaces, case .relation(.table(let table))? = try analyzer.findRelation(insert.table) else {
@@ -62,7 +71,12 @@ extension WriteAnalyzer {
 
 extension ModifyPlanner {
   /// A planner for each table that the statement changes.
-  static func each(_ statement: UpdateStatement, _ analyzer: Analyzer) throws(SQLError) -> [ModifyPlanner] {
+  static func each(_ written: UpdateStatement, _ analyzer: Analyzer) throws(SQLError) -> [ModifyPlanner] {
+    var statement = written
+    if written.mysql?.targets.isEmpty == true, try analyzer.writes.isJoinedView(written.table) {
+      statement.from = [.table(written.table, alias: written.alias.map { TableAlias(name: $0) })]
+      statement.mysql?.targets = written.assignments.map { _ in nil }
+    }
     guard let targets = statement.mysql?.targets, !targets.isEmpty else {
       return try ([nil] + analyzer.writes.heirs(of: statement.table)).map { (heir) throws(SQLError) in
         try ModifyPlanner(statement, analyzer, heir: heir)
@@ -74,8 +88,7 @@ extension ModifyPlanner {
       let column = item.targets[0].column
       let owners = tables.indices.filter { place in
         target.map { names($0, tables[place], checksDatabase: $0.schema != nil, analyzer) } != false
-          && (try? analyzer.writtenTable(tables[place].name))?.columns.contains { analyzer.isSameName($0.name, column) }
-            == true
+          && columns(of: tables[place].name, analyzer).contains { analyzer.isSameName($0, column) }
       }
       guard owners.count == 1 else {
         throw SQLError(
@@ -115,6 +128,14 @@ extension ModifyPlanner {
       sorted.append(rest.remove(at: unreferenced ?? 0))
     }
     return sorted
+  }
+
+  private static func columns(of name: RelationName, _ analyzer: Analyzer) -> [String] {
+    switch try? analyzer.findRelation(name) {
+    case .relation(.table(let table)): table.columns.map(\.name)
+    case .relation(.view(let view)): view.columns.map(\.name)
+    default: []
+    }
   }
 
   /// Whether the target means this table of the join. Tables of different databases can have the same name.

@@ -15,6 +15,12 @@ struct QueryForms: AnalyzerPart {
     guard let over = call.over else {
       switch (name, a.count) {
       case ("default", 1): return try defaultValue(of: a[0])
+      case ("concat", 2...) where a.dropFirst().contains(where: \.isAssignment):
+        // CONCAT computes no argument after a NULL.
+        let values = try expressions.all(a, scope)
+        let nulls = values.prefix { !$0.isVolatile }.map { TypedExpression.isNull($0, isNegated: false) }
+        let text = try typing.mysqlFunction(name, values)
+        return nulls.isEmpty ? text : typing.unless(.or(nulls), text)
       case ("last_value", 1...):
         // Each test is true, but SQLite has to compute its value.
         let tests = a.dropLast().map {
@@ -88,6 +94,24 @@ struct QueryForms: AnalyzerPart {
       .window(window), as: isContinuous ? MySQLType(.double, scale: 10) : typing.declaredType(of: value)?.computed)
   }
 
+  /// A number becomes a text in the connection's character set, so COLLATE must name one of its collations.
+  func checkCollation(_ name: QualifiedName, of cast: FunctionCall) throws(SQLError) {
+    let isStored =
+      planner.readsStoredText || analyzer.viewDepth > 0 || analyzer.expressionLevel != nil || analyzer.variables != nil
+    guard !isStored, mysql?.contains(.latin1Client) == false, case .constant(.integer, _)? = cast.arguments.first,
+      let collation = cast.castType?.collation ?? (try? MySQLCollation.named(name[0])),
+      collation.characterSet == "latin1"
+    else { return }
+    throw SQLError(mysql: 1253, "COLLATION '\(collation.name)' is not valid for CHARACTER SET 'utf8mb4'")
+  }
+
+  /// GROUP BY also sorts. Grouping itself does that, except for an ENUM or SET, which sorts by its number.
+  func orderOfGroups(_ select: Select) throws(SQLError) -> [SortKey] {
+    let keys = try select.groupBy.map { key throws(SQLError) in try typing.labelNumber(key) ?? key }
+    guard keys != select.groupBy, select.distinct == .no, !scope.hasOuterItems else { return [] }
+    return keys.map { SortKey(expression: $0, isDescending: false, nullsFirst: true) }
+  }
+
   /// An operand of a comparison. In MySQL's dialect, a subquery with several columns is a row.
   func operand(_ value: Expression, beside other: Expression) throws(SQLError) -> TypedExpression {
     guard mysql != nil, case .subquery(let subquery) = value, subquery.kind == .scalar, other.isRow != false,
@@ -97,7 +121,27 @@ struct QueryForms: AnalyzerPart {
   }
 }
 
+extension FunctionCall {
+  /// nil unless it is MySQL's cast.
+  var castType: MySQLType? {
+    guard name == ["_cast"], case .constant(.string(let encoded), _)? = arguments.last else { return nil }
+    return MySQLType(encoded: encoded)
+  }
+}
+
+extension TypedExpression {
+  /// For `@v := value` in the select list: the value. A sort by it must not assign the variable ahead of the other columns.
+  func assignedValue(in targets: [TypedExpression]) -> TypedExpression? {
+    guard case .call(let call) = self, call.signature.name == "_assign", !call.isRoutine, targets.contains(self),
+      !call.arguments[2].isVolatile
+    else { return nil }
+    return call.arguments[2]
+  }
+}
+
 extension Expression {
+  fileprivate var isAssignment: Bool { if case .function(let call) = self { call.name == ["_assign"] } else { false } }
+
   /// Whether it has several columns; nil for `SELECT *`.
   fileprivate var isRow: Bool? {
     switch self {

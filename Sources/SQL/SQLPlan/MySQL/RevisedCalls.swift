@@ -85,7 +85,13 @@ struct RevisedCalls: AnalyzerPart {
   func limited(_ text: TypedExpression) throws(SQLError) -> TypedExpression {
     guard let limit = analyzer.mysqlSettings.groupConcatLimit else { return text }
     let isStrict = analyzer.mysql?.contains(.strictComparisons) == true
-    return try typing.mysqlFunction("_cut", [text, .integer(limit), .integer(isStrict ? 1 : 0)], as: text.type)
+    let strictness = TypedExpression.integer(isStrict ? 1 : 0)
+    guard text.kind == .bytes else {
+      return try typing.mysqlFunction("_cut", [text, .integer(limit), strictness], as: text.type)
+    }
+    let digits = try typing.mysqlFunction(
+      "_cut", [typing.mysqlFunction("hex", [text]), .integer(2 * limit), strictness])
+    return try typing.mysqlFunction("unhex", [digits])
   }
 
   /// One of PostgreSQL's window functions, with MariaDB's scale and its meaning of NULL as a count.

@@ -2,7 +2,7 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-/// A table's column that a query passes on unchanged. Views hide their columns' sources.
+/// A table's column that a query passes on unchanged.
 package struct SelectedColumn {
   package let table: TableDefinition
   package let index: Int
@@ -11,15 +11,18 @@ package struct SelectedColumn {
   /// Whether it comes through a subquery that MariaDB merges into the outer query, like a view.
   fileprivate var isMerged = false
 
-  init?(_ value: TypedExpression, _ analyzer: Analyzer) {
+  /// - Parameter seesViews: if false, a view hides the sources of its columns.
+  init?(_ value: TypedExpression, _ analyzer: Analyzer, seesViews: Bool = false) {
     guard case .column(let relation, let index, _) = value else { return nil }
     var table = analyzer.relations[relation].flatMap { analyzer.planner.image.tables[ObjectID(rawValue: $0)] }
     if case .table(let own) = analyzer.rangeTable[relation].source { table = own }
     if let table, index < table.columns.count {
       self.init(index, of: table)
     } else {
-      guard analyzer.relations[relation] == nil, let query = analyzer.query(ofRelation: relation) else { return nil }
-      self.init(index, of: query, analyzer)
+      guard seesViews || analyzer.relations[relation] == nil, let query = analyzer.query(ofRelation: relation) else {
+        return nil
+      }
+      self.init(index, of: query, analyzer, seesViews: seesViews)
       if query.mergedSelect != nil { isMerged = true }
     }
   }
@@ -28,9 +31,9 @@ package struct SelectedColumn {
     (self.table, self.index, isNotNull) = (table, index, table.columns[index].isNotNull)
   }
 
-  fileprivate init?(_ index: Int, of query: Query, _ analyzer: Analyzer) {
+  fileprivate init?(_ index: Int, of query: Query, _ analyzer: Analyzer, seesViews: Bool = false) {
     guard case .select(let select) = query.body, index < select.targets.count else { return nil }
-    self.init(select.targets[index], analyzer)
+    self.init(select.targets[index], analyzer, seesViews: seesViews)
     let isOuterJoined = !select.targets[index].relations.isDisjoint(with: select.from.flatMap(\.nullableRelations))
     if isOuterJoined || select.isGrouped && select.groupBy.isEmpty { isNotNull = false }
   }

@@ -93,9 +93,20 @@ extension TypeResolver {
       function.name == "sum" && type != .float8
         ? nil : commonDeclaredType(Array(arguments.prefix(1) + arguments.dropFirst(2)), type)
     case "stddev_pop", "stddev_samp", "var_pop", "var_samp":
-      type == .float8 ? .double(scales: arguments.map(scale), adding: analyzer.mysqlSettings.quotientDigits) : nil
+      type == .float8 ? varianceType(of: arguments[0]) : nil
     default: nil
     }
+  }
+
+  /// `div_precision_increment` applies only if the argument was an exact number before it became a double.
+  private func varianceType(of argument: TypedExpression) -> MySQLType? {
+    guard let scale = scale(of: argument) else { return nil }
+    var isExact = argument.unwrapped.literal != nil
+    if case .call(let call) = argument.unwrapped, call.signature.name == "_convert" {
+      isExact = call.arguments[1].kind != .double
+    }
+    guard isExact else { return .double(scales: [scale], adding: MySQLType.quotientDigits) }
+    return .double(scales: [min(30, scale + analyzer.mysqlSettings.quotientDigits)])
   }
 
   /// The same value with a declared type. Nothing changes if that is nil.

@@ -21,7 +21,6 @@ struct GroupingSets: Pass {
   mutating func combined(_ query: Query, _ select: Select, _ sets: [[TypedExpression]]) throws(SQLError) -> Query {
     let own = Set(select.from.flatMap(\.relations))
     var parts: [TypedExpression] = []
-    var hasOuterColumns = false
     func isPart(_ expression: TypedExpression) -> Bool {
       if select.groupBy.contains(expression) { return true }
       switch expression {
@@ -31,21 +30,29 @@ struct GroupingSets: Pass {
       default: return false
       }
     }
+    // A subquery's aggregates and constants are its own.
+    func isOuterPart(_ expression: TypedExpression) -> Bool {
+      if case .aggregate = expression { return false }
+      return isPart(expression) && !expression.relations.isDisjoint(with: own)
+    }
     func collect(_ expression: TypedExpression) {
       if isPart(expression) {
         if !parts.contains(expression) { parts.append(expression) }
         return
       }
-      if case .subquery = expression, !expression.relations.isDisjoint(with: own) { hasOuterColumns = true }
+      if case .subquery(let subquery) = expression {
+        _ = rangeTable.replace(in: subquery.query) {
+          guard isOuterPart($0) else { return nil }
+          if !parts.contains($0) { parts.append($0) }
+          return $0
+        }
+      }
       expression.children.forEach(collect)
     }
     let keys = query.orderBy.map(\.expression)
     var distinct: [TypedExpression] = []
     if case .on(let items) = select.distinct { distinct = items }
     (select.targets + keys + distinct + [select.having].compactMap { $0 }).forEach(collect)
-    guard !hasOuterColumns else {
-      throw SQLError(.featureNotSupported, "a subquery over columns of several grouping sets is not supported")
-    }
 
     // A subquery in a union needs a column.
     if parts.isEmpty, sets.count > Self.longestChain { parts = [.constant(.null, .int4)] }
@@ -54,9 +61,14 @@ struct GroupingSets: Pass {
       Query(body: .select(try grouped(select, by: set, parts)), columns: columns, outputRelation: -1)
     }
     let id = rangeTable.add(Self.union(of: branches[...]), name: Self.name)
+    func column(_ part: TypedExpression) -> TypedExpression? {
+      parts.firstIndex(of: part).map { .column(relation: id, index: $0, part.type) }
+    }
     func outside(_ expression: TypedExpression) -> TypedExpression {
-      if let index = parts.firstIndex(of: expression) { return .column(relation: id, index: index, expression.type) }
-      return expression.mapChildren(outside)
+      let mapped = column(expression) ?? expression.mapChildren(outside)
+      guard case .subquery(var subquery) = mapped else { return mapped }
+      subquery.query = rangeTable.replace(in: subquery.query) { isOuterPart($0) ? column($0) : nil }
+      return .subquery(subquery)
     }
     var outer = Select(
       targets: select.targets.map(outside), from: [.relation(id)], condition: select.having.map(outside),

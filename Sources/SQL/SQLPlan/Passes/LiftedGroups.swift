@@ -8,9 +8,16 @@ struct LiftedGroups: Pass {
   /// The query over its groups and windows, as far as its subqueries or the depth of its expressions need that.
   ///
   /// - Parameter aggregates: those that its subqueries name, as the columns of `relation`.
-  mutating func lifted(_ query: Query, aggregates: [TypedExpression], relation: Int?) -> Query {
+  /// - Parameter isForDisplay: the query is printed as a definition, and never runs.
+  mutating func lifted(_ query: Query, aggregates: [TypedExpression], relation: Int?, isForDisplay: Bool = false)
+    -> Query
+  {
     var query = query
-    let isDeep = { (has: (TypedExpression) -> Bool) in query.ownExpressions.contains { has($0) && $0.needsPieces } }
+    let isDeep = { (has: (TypedExpression) -> Bool) in
+      query.ownExpressions.contains {
+        has($0) && ($0.needsPieces || !isForDisplay && $0.quantifiedOperands.contains(where: has))
+      }
+    }
     if relation != nil || isDeep(\.hasAggregate) || hasSeveralOrdersBesideWindows(query) {
       query = lifted(query, windows: false, first: aggregates, as: relation)
     }
@@ -57,5 +64,21 @@ struct LiftedGroups: Pass {
       result.body = .select(mapped)
     }
     return result
+  }
+}
+
+extension TypedExpression {
+  /// The left operands of its ANY and ALL. SQLite has only IN, so the other comparisons go into a subquery.
+  fileprivate var quantifiedOperands: [TypedExpression] {
+    func isIn(_ comparison: FunctionSignature, _ isAll: Bool) -> Bool {
+      comparison.isNativeComparison && comparison.name == (isAll ? "<>" : "=")
+    }
+    if case .quantified(let comparison, let isAll, let value, _) = self, !isIn(comparison, isAll) { return [value] }
+    if case .subquery(let subquery) = self, case .compare(let tests, let comparisons, let isAll) = subquery.kind,
+      !comparisons.allSatisfy({ isIn($0, isAll) }) || tests.contains(where: { $0.type.sqliteKeyFunction != nil })
+    {
+      return tests
+    }
+    return children.flatMap(\.quantifiedOperands)
   }
 }

@@ -47,7 +47,8 @@ struct ModifyPlanner {
       || heir.map { !analyzer.planner.image.triggers(of: $0.id).isEmpty } == true
     if isAmongItems || mysql?.limit != nil { try analyzer.writes.refuseHeirs(of: name, event, in: "this change") }
     let rows = try RowwisePlanner(
-      name, alias: alias, with, event, analyzer, among: isAmongItems ? items : nil, heir: heir)
+      name, alias: alias, with, event, analyzer, among: isAmongItems ? items : nil,
+      assigning: assignments?.first?.targets.first?.column, heir: heir)
     from = isAmongItems ? rows.joined : try analyzer.analyzeFrom(items, rows.scope, outer: rows.outer)
     analyzer.clause = .whereClause
     orderBy = try analyzer.expressions.sortKeys(mysql?.orderBy ?? [], rows.scope)

@@ -189,7 +189,9 @@ package struct Planner: Sendable {
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
       let maySkip = try analyzer.writes.maySkipViolations(insert)
       if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced || maySkip {
-        let planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
+        let planner = try RowwisePlanner(
+          insert.table, alias: insert.alias, insert.with, .insert, analyzer,
+          among: analyzer.writes.joinedView(of: insert), assigning: insert.columns.first?.column)
         plan = .write(.rowwise(try planner.separatingRows(of: insert, planner.plan(insert))))
         columns = planner.returning.columns
       } else {

@@ -50,7 +50,7 @@ final class RowwisePlanner {
 
   init(
     _ name: RelationName, alias: String?, _ with: WithClause?, _ event: Trigger.Kind, _ analyzer: Analyzer,
-    among items: [FromItem]? = nil, heir: TableDefinition? = nil
+    among items: [FromItem]? = nil, assigning column: String? = nil, heir: TableDefinition? = nil
   ) throws(SQLError) {
     (self.analyzer, isHeir) = (analyzer, heir != nil)
     outer = Scope(parent: nil)
@@ -58,7 +58,7 @@ final class RowwisePlanner {
     if let items {
       if let with { commonTables = try analyzer.commonTables(with, outer) }
       joined = try analyzer.analyzeFrom(items, scope, outer: outer)
-      target = try analyzer.writes.writeTarget(name, alias: alias, in: scope)
+      target = try analyzer.writes.writeTarget(name, alias: alias, column: column, in: scope, &joined)
     } else {
       target =
         if let heir { try analyzer.writes.writeTarget(heir, through: name) } else {
@@ -167,7 +167,8 @@ final class RowwisePlanner {
     deletesReplaced =
       insert.replaces
       && (!image.triggers(of: table.id).isEmpty || !image.references(to: table.id).isEmpty
-        || MySQLTable(table, image).uniqueKeys.count > 1)
+        || MySQLTable(table, image).uniqueKeys.count > 1
+        || table.columns.contains { !$0.isGenerated && target.named.columnNumber($0.name) == nil })
     if target.named.id != table.id {
       var width = isCopy ? target.columns.count : 0
       if insert.columns.isEmpty, case .query(let select) = insert.source {
@@ -315,17 +316,30 @@ final class RowwisePlanner {
     var action = Action(event: .update)
     refill = IndexRefill(assignments, of: table, analyzer.planner.session)
     if refill != nil { return action }
-    for (column, value) in try analyzer.writes.assignments(assignments, target.named, scope, generates: false) {
-      guard action.values.updateValue(value, forKey: try base(column)) == nil else {
-        throw analyzer.failure(
-          .syntaxError, "multiple assignments to same column \"\(table.columns[try base(column)].name)\"")
+    // Through a view, the assignments are those of its table, whose row has to be the first of the scope.
+    var (items, assigned) = (assignments, [Int]())
+    for (place, item) in assignments.enumerated() {
+      for (part, name) in item.targets.enumerated() {
+        let column = try base(analyzer.writes.targetColumn(name, target.named))
+        items[place].targets[part].column = table.columns[column].name
+        assigned.append(column)
       }
     }
-    require(
-      .update,
-      try assignments.flatMap(\.targets).map { (name) throws(SQLError) in
-        try base(analyzer.writes.targetColumn(name, target.named))
-      })
+    let visible = scope.items
+    defer { scope.items = visible }
+    if target.named.id != table.id {
+      let columns = table.inDeclaredOrder(Array(analyzer.scopeColumns(target.relation).prefix(table.columns.count)))
+      scope.items.insert(Scope.Item(name: "", columns: columns, visibleColumns: [], hasName: false), at: 0)
+    }
+    // A table that inherits takes the defaults of the named one.
+    var written = table
+    for (column, place) in zip(target.named.columns, target.places) where isHeir {
+      if let place { written.columns[place] = column }
+    }
+    for (column, value) in try analyzer.writes.assignments(items, written, scope, generates: false) {
+      action.values[column] = value
+    }
+    require(.update, assigned)
     return action
   }
 

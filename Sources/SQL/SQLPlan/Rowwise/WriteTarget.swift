@@ -74,7 +74,11 @@ extension WriteAnalyzer {
       target.isView = true
       return target
     }
-    var target = try expressions.inStoredText { () throws(SQLError) in try lookThrough(view, event) }
+    var target: WriteTarget
+    do { target = try expressions.inStoredText { () throws(SQLError) in try lookThrough(view, event) } } catch {
+      throw mysql != nil && error.sqlState == .objectNotInPrerequisiteState
+        ? SQLError(notUpdatable: view.name, by: event) : error
+    }
     for (place, base) in target.places.enumerated() {
       guard let base else { continue }
       if let own = named.columns[place].defaultExpression { target.table.columns[base].defaultExpression = own }
@@ -86,6 +90,13 @@ extension WriteAnalyzer {
     return guarded(target)
   }
 
+  /// Whether MySQL's statement names a view that only a `JoinedViewTarget` may be able to change.
+  func isJoinedView(_ name: RelationName) throws(SQLError) -> Bool {
+    guard mysql != nil, case .relation(.view(let view))? = try analyzer.findRelation(name) else { return false }
+    return planner.image.triggers(of: view.id).isEmpty && needsTrigger(view, .update)
+      && planner.isUpdatable(view, withOuterJoins: true)
+  }
+
   private func needsTrigger(_ view: ViewDefinition, _ event: Trigger.Kind) -> Bool {
     var strict = planner
     strict.bodyAnalyzers = nil
@@ -95,18 +106,30 @@ extension WriteAnalyzer {
     return target == nil
   }
 
-  /// One of the tables that MySQL's UPDATE or DELETE joins. It becomes the first of the scope.
-  func writeTarget(_ name: RelationName, alias: String?, in scope: Scope) throws(SQLError) -> WriteTarget {
-    let oid = try analyzer.findRelation(name)?.oid
-    guard let place = scope.items.firstIndex(where: { $0.hasName && $0.name == alias && $0.relationOID == oid }),
-      case .column(let id, _, _)? = scope.items[place].columns.first?.expression,
-      case .table = analyzer.rangeTable[id].source
-    else { throw unsupported("a change over several tables of a view, a subquery or a table with policies") }
+  /// One of the tables or views that MySQL's UPDATE or DELETE joins. It becomes the first of the scope.
+  ///
+  /// - Parameter column: one that an UPDATE assigns.
+  func writeTarget(_ name: RelationName, alias: String?, column: String?, in scope: Scope, _ from: inout [FromNode])
+    throws(SQLError) -> WriteTarget
+  {
+    let found = try analyzer.findRelation(name)
+    let refusal = unsupported("a change over several tables of a subquery or a table with policies")
+    guard
+      let place = scope.items.firstIndex(where: {
+        $0.hasName && $0.name == alias ?? name.name && $0.relationOID == found?.oid
+      }),
+      case .column(let id, _, _)? = scope.items[place].columns.first?.expression
+    else { throw refusal }
     scope.items.swapAt(0, place)
+    if case .relation(.view(let view))? = found {
+      let index = column.flatMap { name in view.columns.firstIndex { isSameName($0.name, name) } }
+      return try JoinedViewTarget(analyzer: analyzer, scope: scope).target(id, column: index, in: &from)
+    }
+    guard case .table = analyzer.rangeTable[id].source else { throw refusal }
     return target(try analyzer.writtenTable(name), id)
   }
 
-  private func target(_ table: TableDefinition, _ id: Int) -> WriteTarget {
+  func target(_ table: TableDefinition, _ id: Int) -> WriteTarget {
     guarded(
       WriteTarget(
         table: table, relation: id, named: table, columns: Array(analyzer.scopeColumns(id).prefix(table.columns.count)),

@@ -53,9 +53,22 @@ extension SQLWriter {
     if signature.name == (isAll ? "<>" : "="), isNative(signature) {
       return try membership(key(left, value.type), in: array, isNegated: isAll)
     }
+    try checkQuantified([value])
     let element = elementValue("e.value", type)
     let test = signature.implementation.sql(arguments: [left, element], types: [value.type, type])
     return threeValued("SELECT \(test) AS t FROM \(try leaves(array))", isAll: isAll)
+  }
+
+  /// Refuses the operands that SQLite would compute over the rows of the comparison's own subquery. `LiftedGroups` removes most.
+  func checkQuantified(_ operands: [TypedExpression]) throws(SQLError) {
+    guard
+      operands.contains(where: {
+        $0.hasWindow || $0.aggregates.contains { $0.arguments.allSatisfy(\.relations.isEmpty) }
+      })
+    else { return }
+    throw SQLError(
+      .featureNotSupported, "an aggregate or a window function before ANY or ALL is not supported in this query",
+      hint: "Compute it in a subquery in FROM.")
   }
 
   /// Whether `pg_any` and `pg_all` know this comparison.

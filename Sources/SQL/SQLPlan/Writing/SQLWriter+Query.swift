@@ -24,7 +24,7 @@ extension SQLWriter {
       try given.checkRecursiveTerm(rangeTable)
       let table = given.withDistinctSteps(&rangeTable)
       let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
-      let packed = try definition(withIntervals: table, columns: columns, in: query)
+      let packed = try definition(packing: table, columns: columns, in: query)
       let definition = if let packed { packed } else { try definition(of: table, in: query) }
       hoisted?.append("q\(table.id)(\(columns)) AS \(definition)")
     }

@@ -433,6 +433,7 @@ struct SQLWriter {
     {
       return try quantified(operators[0], isAll, tests[0], .subquery(TypedSubquery(kind: .array(type), query: query)))
     }
+    try checkQuantified(tests)
     var pairs: [SQLText] = []
     for (index, (test, signature)) in zip(tests, operators).enumerated() {
       let arguments = [padded(try expression(test), test.type, for: signature), "s.c\(index + 1)"]

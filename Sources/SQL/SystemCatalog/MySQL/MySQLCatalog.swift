@@ -20,7 +20,9 @@ struct MySQLCatalog: CatalogPart {
     case "columns":
       rows(columnRows)
         + mysqlViews.flatMap { view in
-          columnRows(MySQLTable(view.asTable, image)).map { named(view.schemaID, view.name, $0) }
+          columnRows(MySQLTable(objects.planner.mysqlTable(for: view), image)).map {
+            named(view.schemaID, view.name, $0)
+          }
         }
     case "statistics": rows(statistics)
     case "table_constraints", "referential_constraints", "check_constraints":
@@ -130,9 +132,9 @@ struct MySQLCatalog: CatalogPart {
     named(
       view.schemaID, view.name,
       [
-        "view_definition": .text(showsQuery ? view.query : ""),
+        "view_definition": .text(showsQuery ? objects.planner.mysqlDefinition(of: view) : ""),
         "check_option": .text(image.properties(of: view.id).option("check_option")?.uppercased() ?? "NONE"),
-        "is_updatable": .yes(false),
+        "is_updatable": .yes(objects.planner.isUpdatable(view)),
         "definer": .text(names.roleName(view.ownerID.rawValue) + "@%"),
         "security_type": .text(security), "character_set_client": .text("utf8mb4"),
         "collation_connection": .text(MySQLCollation.standard.name), "algorithm": .text("UNDEFINED"),
@@ -284,14 +286,6 @@ struct MySQLCatalog: CatalogPart {
 
 extension StoredValue {
   static func yes(_ truth: Bool) -> StoredValue { .text(truth ? "YES" : "NO") }
-}
-
-extension ViewDefinition {
-  fileprivate var asTable: TableDefinition {
-    TableDefinition(
-      id: id, schemaID: schemaID, name: name, ownerID: ownerID,
-      columns: columns.map { ColumnDefinition(name: $0.name, type: $0.type) })
-  }
 }
 
 extension Image {

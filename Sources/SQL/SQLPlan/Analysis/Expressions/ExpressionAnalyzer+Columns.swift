@@ -36,7 +36,13 @@ extension ExpressionAnalyzer {
         throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)
       }
       if let column = found.first { return column }
-      if current !== scope, let output = current.earlierOutputs.first(where: { isSameName($0.name, name) }) {
+      let earlier = current.earlierOutputs.first { isSameName($0.name, name) }
+      if current === scope, analyzer.clause == .windowDefinition, let earlier, !earlier.expression.hasWindow,
+        !earlier.expression.isVolatile
+      {
+        return earlier
+      }
+      if current !== scope, let output = earlier {
         // The aggregate would be taken for one of the outer query.
         guard analyzer.clause != .aggregateArgument else { throw unsupported("an aggregate of an outer query's alias") }
         guard output.expression.hasAggregate || output.expression.hasWindow || output.expression.isVolatile else {
@@ -92,6 +98,10 @@ extension ExpressionAnalyzer {
     }
     if let column = found.first { return column }
     if Self.systemColumns.contains(name) { return try systemColumn(name, item, at: location) }
+    // MySQL goes on to an outer query's table of the same name.
+    if mysql != nil, let outer = scope.parent, self.item(relation, schema: schema, outer) != nil {
+      return try qualified(name, relation: relation, schema: schema, outer, at: location)
+    }
     throw noColumn(name, relation: relation, scope, at: location)
   }
 

@@ -239,16 +239,16 @@ struct ExpressionAnalyzer: AnalyzerPart {
     let forms = QueryForms(analyzer: analyzer, scope: scope)
     let (a, b) = (try forms.operand(left, beside: right), try forms.operand(right, beside: left))
     func test(_ a: TypedExpression, _ b: TypedExpression) throws(SQLError) -> TypedExpression {
+      if case .row(let leftItems) = a, case .row(let rightItems) = b {
+        guard leftItems.count == rightItems.count else {
+          throw failure(.syntaxError, "unequal number of entries in row expressions", at: location)
+        }
+        let tests = try zip(leftItems, rightItems).map { x, y throws(SQLError) in try test(x, y) }
+        return isNegated ? typing.conjunction(tests) : typing.disjunction(tests)
+      }
       if let test = try userOperators.distinct(a, b, isNegated: isNegated, at: location) { return test }
       let (signature, first, second) = try equality(a, b, at: location)
       return .distinct(first, second, isNegated: isNegated, equality: signature)
-    }
-    if case .row(let leftItems) = a, case .row(let rightItems) = b {
-      guard leftItems.count == rightItems.count else {
-        throw failure(.syntaxError, "unequal number of entries in row expressions", at: location)
-      }
-      let tests = try zip(leftItems, rightItems).map { x, y throws(SQLError) in try test(x, y) }
-      return isNegated ? typing.conjunction(tests) : typing.disjunction(tests)
     }
     return try test(a, b)
   }
@@ -272,7 +272,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     _ value: Expression, _ items: [Expression], _ isNegated: Bool, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     let operand = try analyze(value, scope)
-    let typed = try all(items, scope)
+    let forms = QueryForms(analyzer: analyzer, scope: scope)
+    let typed = try items.map { item throws(SQLError) in try forms.operand(item, beside: value) }
     let (name, common) = (
       [isNegated ? "<>" : "="],
       mysql == nil ? try? typing.commonType([operand] + typed, context: "IN", at: location) : nil

@@ -185,6 +185,8 @@ struct CommonTableQuery: Hashable {
   var isRecursive: Bool
   /// AS MATERIALIZED: outer conditions see only the rows of its result.
   var isMaterialized = false
+  /// The columns that the UNION of a recursion ignores when it looks for duplicates.
+  var uncomparedColumns: [Int] = []
 }
 
 struct Select: Hashable {

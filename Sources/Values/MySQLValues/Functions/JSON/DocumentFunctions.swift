@@ -2,7 +2,7 @@ import SQLTypes
 
 /// The JSON functions, from feature level 24 on. A document or path that is not valid gives NULL.
 enum DocumentFunctions {
-  static let all = readers + searches + comparisons + writers + makers
+  static let all: [MySQLFunction] = readers + searches + comparisons + writers + makers + [DocumentTable.function]
 
   /// A function of the value at a path without wildcards, which is the argument at `path` if there is one.
   private static func reading(
@@ -182,7 +182,7 @@ enum DocumentFunctions {
 }
 
 extension MySQLArguments {
-  fileprivate func document(_ place: Int, _ extent: DocumentParser.Extent = .whole) -> Document? {
+  func document(_ place: Int, _ extent: DocumentParser.Extent = .whole) -> Document? {
     DocumentParser.parse(text(place), extent)
   }
 

@@ -1,0 +1,81 @@
+import Metadata
+import MySQLParser
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// A view as MySQL's clients see it.
+extension Planner {
+  /// The view's query: in the normal form if it has one, and otherwise as it was written.
+  package func mysqlDefinition(of view: ViewDefinition) -> String {
+    guard MySQLParser.isView(view.query) else { return view.query }
+    if let references = references(of: view), case .select(let query)? = try? parse(view.query).first?.statement,
+      let text = try? ViewText(references: references).text(query, names: view.columns.map(\.name))
+    {
+      return text
+    }
+    return MySQLScript.shown(view: view.query, in: nil)
+  }
+
+  /// The view as a table. A column that it passes on unchanged has the type, the default and the NOT NULL of its source.
+  package func mysqlTable(for view: ViewDefinition) -> TableDefinition {
+    var table = image.asTable(view)
+    guard let (analyzer, id) = expanded(view) else { return table }
+    for index in table.columns.indices.prefix(analyzer.rangeTable[id].columns.count) {
+      guard let source = SelectedColumn(analyzer.writes.column(index, of: id), analyzer, seesViews: true) else {
+        continue
+      }
+      let column = source.table.columns[source.index]
+      table.columns[index].isNotNull = source.isNotNull
+      if table.columns[index].defaultExpression == nil, !column.isGenerated {
+        table.columns[index].defaultExpression = column.sequenceID == nil ? column.defaultExpression : "0"
+      }
+      table.options[MySQLTable.columnOption(index + 1)] =
+        MySQLTable(source.table, image).declared(source.index)?.encoded
+    }
+    return table
+  }
+
+  /// Whether each row of the view comes from one row of a table, or of each table of an inner join.
+  package func isUpdatable(_ view: ViewDefinition, withOuterJoins: Bool = false) -> Bool {
+    guard let (analyzer, id) = expanded(view) else { return false }
+    func isUpdatable(_ id: Int) -> Bool {
+      guard let relation = analyzer.relations[id].map(ObjectID.init(rawValue:)) else { return false }
+      guard image.views[relation] != nil else { return image.tables[relation] != nil }
+      guard let from = analyzer.query(ofRelation: id)?.mergedSelect?.from else { return false }
+      return (withOuterJoins || from.allSatisfy(\.nullableRelations.isEmpty))
+        && from.flatMap(\.relations).contains(where: isUpdatable)
+    }
+    return isUpdatable(id)
+  }
+
+  /// nil if a table of the view is missing.
+  private func expanded(_ view: ViewDefinition) -> (Analyzer, entry: Int)? {
+    let analyzer = Analyzer(planner: checking, text: nil)
+    guard let id = try? analyzer.addView(view, name: view.name, at: -1) else { return nil }
+    analyzer.relations[id] = view.id.rawValue
+    return (analyzer, id)
+  }
+}
+
+extension Query {
+  /// The names of its columns in MySQL's view. A column that is named by its text gives way to another of that name.
+  var uniqueNames: [String] {
+    var names = columns.map(\.name)
+    let unnamed = names.indices.filter { index in
+      let (name, value) = (names[index], values(ofColumn: index)[0])
+      if case .column = value { return false }
+      let isWord =
+        name.first?.isNumber == false && name != "NULL" && name.allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" }
+      return !isWord || value.literal == .text(name)
+    }
+    for index in unnamed {
+      let taken = names.indices.filter { $0 < index || !unnamed.contains($0) }.map { names[$0] }
+      for attempt in 0... {
+        guard taken.contains(names[index]) else { break }
+        names[index] = (attempt == 0 ? "My_exp_" : "My_exp_\(attempt)_") + columns[index].name
+      }
+    }
+    return names
+  }
+}
