@@ -35,6 +35,8 @@ extension MySQLParser {
       (call.name, call.arguments) = (["chr"], call.arguments + [.integer(-1)])
     }
     let type = call.name == ["char"] && take("using") ? try characterSetType() : nil
+    // CHAR skips NULL. This one tells the planner that the bytes must be valid.
+    if let type, type.collation?.bytesPerCharacter ?? 1 > 1 { call.arguments.append(Expression.null.cast(to: type)) }
     try expect(")")
     if take("within", "group", "(") {
       (call.isWithinGroup, call.orderBy) = (true, try order())
@@ -65,6 +67,7 @@ extension MySQLParser {
     case "get_format":
       guard let kind = take(any: "date", "time", "datetime", "timestamp"), take(",") else { throw unexpected() }
       return .call(function, .string(kind), try expression())
+    case "charset", "collation": return .call(function, try withOwnCharacterSet())
     case "position":
       let part = try arithmetic()
       try expect("in")

@@ -2,7 +2,7 @@ import MySQLValues
 import SQLTree
 import SQLTypes
 
-// The arguments of the functions of dynamic columns and of XML.
+// The arguments of the functions of dynamic columns, XML and character sets.
 extension MySQLParser {
   /// An argument of this function. `x AS type` becomes `_as(x, 'type')`.
   mutating func argument(of function: String) throws(SQLError) -> Expression {
@@ -13,6 +13,27 @@ extension MySQLParser {
     // COLUMN_CREATE takes the connection's character set if none is named.
     let isPlain = function != "column_get" && [",", ")"].contains(peek().key) && take("char")
     return .call("_as", value, .string(try (isPlain ? MySQLType(.longtext) : castType()).encoded))
+  }
+
+  /// The functions that return `utf8mb3`.
+  private static let systemFunctions = [
+    "database", "schema", "user", "current_user", "session_user", "system_user", "version", "charset", "collation",
+  ]
+
+  /// The argument of CHARSET or COLLATION. A cast keeps the character set of `_latin1'a'` or of a system function.
+  mutating func withOwnCharacterSet() throws(SQLError) -> Expression {
+    let (first, next) = (key, peek())
+    let value = try expression()
+    let name: String
+    switch value {
+    case .constant(.string, _) where !first.isEmpty && isString(next):
+      name = first == "n" ? "utf8" : String(first.dropFirst())
+    case .function(let call)
+    where Self.systemFunctions.contains(first) && next.key == "(" && [first, "_value"].contains(call.name[0]):
+      name = "utf8"
+    default: return value
+    }
+    return value.cast(to: MySQLType(.longtext).completed(try .of(characterSet: name)))
   }
 
   /// If a literal path names variables, as `$@i` or `$i`, it becomes `_xpath(path, 'name', value, …)`.

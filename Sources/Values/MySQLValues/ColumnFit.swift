@@ -24,6 +24,8 @@ package struct ColumnFit: Sendable {
   package var meetsZeroInDate = false
   /// Empty before feature level 25.
   package var dateRules: DateRules = []
+  /// Whether a double is rounded to the length of a string column, as it is from feature level 25 on.
+  package var shortensDoubles = true
   /// Whether it fails with `valueNeedsWarning` instead of warning.
   private var isProbing = false
   private var throwsNotes = false
@@ -52,7 +54,7 @@ package struct ColumnFit: Sendable {
 
   private var flags: Int64 {
     (meetsZeroInDate ? 64 : 0) | (isRevised ? 32 : 0) | type.repertoire.rawValue << 3 | replaces.rawValue
-      | (refusesZeroDates ? 1 : 0)
+      | (shortensDoubles ? 128 : 0) | (refusesZeroDates ? 1 : 0)
   }
 
   /// Stands for the column in a CAST.
@@ -82,6 +84,7 @@ package struct ColumnFit: Sendable {
     type.repertoire = Repertoire(rawValue: a.integer(first + 6) >> 3 & 3) ?? .unicode
     (isRevised, meetsZeroInDate) = (a.integer(first + 6) & 32 != 0, a.integer(first + 6) & 64 != 0)
     dateRules = DateRules(rawValue: a.small(first + 6) >> 16)
+    shortensDoubles = a.integer(first + 6) & 128 != 0
     isProbing = a.integer(first + 5) == Self.probing
     (takesLargeValues, type.hasUUIDOrder) = (a.integer(first + 3) == 2, a.integer(first + 3) == 3)
   }
@@ -126,8 +129,19 @@ package struct ColumnFit: Sendable {
       let message = "Incorrect uuid value: '\(source.text(context).prefix(128))' for column '\(column)'"
       try report(SQLError(.invalidDatetimeFormat, message), context)
       return replaces == .nothing ? .null : implicitDefault
-    default: return type.isText ? .text(try text(source, context)) : .blob(try bytes(source, context))
+    default:
+      let string = try shortened(source, context)
+      return type.isText ? .text(try text(string, context)) : .blob(try bytes(string, context))
     }
+  }
+
+  private func shortened(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> MySQLValue {
+    guard case .real(let real) = source.value, shortensDoubles, real.isFinite, real != 0,
+      let width = type.maximumLength, source.text().count > width
+    else { return source }
+    let short = try ShortenedDouble(real, written: source.text(), width: width)
+    if short.isCut, short.text.count <= width { try refuse(context, .stringDataRightTruncation, "Data too long") }
+    return .text(short.text)
   }
 
   /// The notes about a value that fits without a warning.

@@ -24,6 +24,9 @@ package enum MySQLLatin1 {
 extension SQLType {
   /// A text that a client has sent in latin1. Where bytes are needed, it gives those that were sent.
   package static let latin1Literal = SQLType.text.with(modifier: 1)
+
+  /// Whether its collation is one of latin1. An older `_ci` column does not count, because it may hold all of Unicode.
+  package var hasLatin1Bytes: Bool { folding.map { $0.name.hasPrefix("latin1") && $0 == $0.revised } == true }
 }
 
 extension MySQLValue {

@@ -3,7 +3,8 @@ import SQLTypes
 
 /// MySQL's less used functions, from feature level 25 on. SQLite calls them through `mysql_rare`.
 package enum RareMySQLFunctions {
-  package static let all = XMLFunctions.all + DynamicColumnFunctions.all + EncodingFunctions.all + written
+  package static let all =
+    XMLFunctions.all + DynamicColumnFunctions.all + EncodingFunctions.all + TextFormFunctions.all + written
   private static let byName = Dictionary(grouping: all, by: \.name)
 
   /// The forms of a function; nil if there is none of this name.

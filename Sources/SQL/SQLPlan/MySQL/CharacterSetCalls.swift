@@ -1,7 +1,8 @@
 import MySQLValues
+import SQLTree
 import SQLTypes
 
-/// CONVERT … USING, CHARSET and COLLATION. Whatever its character set, a text is kept in UTF-8.
+/// CONVERT … USING, CHARSET, COLLATION and COERCIBILITY. Whatever its character set, a text is kept in UTF-8.
 struct CharacterSetCalls: AnalyzerPart {
   let analyzer: Analyzer
 
@@ -11,6 +12,23 @@ struct CharacterSetCalls: AnalyzerPart {
       collation?.isDefault == true, analyzer.hasRevisedCalls
     else { return value }
     return try typing.mysqlFunction("_recode", [value, .text(name)], as: .text.with(collation: value.type.collation))
+  }
+
+  /// A constant that describes the value, which can still make the query an aggregate.
+  func answer(_ text: String, about value: TypedExpression) throws(SQLError) -> TypedExpression {
+    try typing.mysqlFunction("elt", [.integer(1), .text(text), typing.converted(value, to: .text)])
+  }
+
+  func coercibility(of value: TypedExpression, written: Expression) throws(SQLError) -> Int {
+    if value.kind != .text, value.kind != .bytes { return typing.isBit(value) ? 2 : 5 }
+    if case .column(let relation, _, _) = value, analyzer.query(ofRelation: relation) == nil { return 2 }
+    switch written {
+    case .collate: return 0
+    case .constant: return value.isNullLiteral ? 6 : 4
+    case .function(let call) where call.name == ["_cast"] || call.name == ["_value"] && call.arguments.count > 1:
+      return 2
+    default: throw SQLError(.featureNotSupported, "COERCIBILITY of a computed string is not supported")
+    }
   }
 
   /// `collation_connection`.
@@ -32,5 +50,15 @@ struct CharacterSetCalls: AnalyzerPart {
       $0 != .binary && $0.order.former == order.former
     }
       ?? .byCodePoint
+  }
+}
+
+extension Expression {
+  /// nil unless it is a cast to a text.
+  var castCollation: MySQLCollation? {
+    guard case .function(let call) = self, call.name == ["_cast"],
+      case .constant(.string(let type), _)? = call.arguments.last
+    else { return nil }
+    return MySQLType(encoded: type)?.collation
   }
 }

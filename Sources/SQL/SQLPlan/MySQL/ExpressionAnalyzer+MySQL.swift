@@ -72,8 +72,10 @@ extension ExpressionAnalyzer {
       let mode = MySQLMode(rawValue: UInt32(clamping: others[2].literal?.integerValue ?? 0))
       var value = try analyze(call.arguments[0], scope)
       if typing.isBit(value) { value = try typing.copied(value, to: type) }
-      // MODIFY keeps leading and trailing zeros, unlike an assignment.
-      if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.formatted(value) ?? value }
+      // MODIFY keeps leading and trailing zeros and all digits of a double, unlike an assignment.
+      if type.isText || type.stored == .bytea, type.labels.isEmpty {
+        value = try value.kind == .double ? typing.converted(value, to: .text) : typing.formatted(value) ?? value
+      }
       value = try typing.fitted(
         value, type, analyzer.available(type.stored), column: others[1].literal?.textValue ?? "", mode)
       return call.name[1] == "warning" ? value.warningOfFits : value
@@ -93,7 +95,7 @@ extension ExpressionAnalyzer {
     }
     if name == StoredFunctions.groupRow { return try StoredFunctions(analyzer: analyzer).groupRow(call, scope) }
     let arguments = try all(call.arguments, scope)
-    if let value = try RareCalls(analyzer: analyzer).call(name, arguments) { return value }
+    if let value = try RareCalls(analyzer: analyzer).call(call, arguments) { return value }
     if let value = try RevisedCalls(analyzer)?.call(name, arguments) { return value }
     if let value = try typing.numberCall(name, arguments) { return value }
     if let value = try dates.call(name, arguments) { return value }

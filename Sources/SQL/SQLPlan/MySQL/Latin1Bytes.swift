@@ -24,11 +24,7 @@ struct Latin1Bytes: AnalyzerPart {
     return try typing.apply("_latin1_text", [value], .text)
   }
 
-  /// An older `_ci` column may hold all of Unicode.
-  private func isLatin1(_ type: SQLType) -> Bool {
-    guard let order = type.folding, analyzer.hasRevisedColumns else { return false }
-    return order.name.hasPrefix("latin1") && order == order.revised
-  }
+  private func isLatin1(_ type: SQLType) -> Bool { type.hasLatin1Bytes && analyzer.hasRevisedColumns }
 }
 
 extension AnalyzerPart {

@@ -52,6 +52,7 @@ struct MixedComparisons: AnalyzerPart {
         ? MySQLValue.Kind(type).isNumber && !texts.allSatisfy(\.isNullLiteral)
         : type == .numeric && texts.contains { $0.type != .unknown }
       if isDouble { type = .float8 }
+      if analyzer.hasRareCalls, values.allSatisfy({ $0.type == .hexadecimalLiteral }) { type = .hexadecimalLiteral }
       return (type, try values.map { value throws(SQLError) in try typing.convertedBranch(value, to: type) })
     }
     let type = try dates.withFraction(typing.comparisonType(temporal), of: values)

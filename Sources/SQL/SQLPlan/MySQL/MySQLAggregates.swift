@@ -84,12 +84,9 @@ struct MySQLAggregates: AnalyzerPart {
         (isArray ? [] : [Self.call("json_quote", [Self.cast(a[0], .longtext)]), Self.string(":")]) + [
           Self.call("json_text", [a[isArray ? 0 : 1]])
         ])
-      return try typing.apply(
-        "concat",
-        [
-          .text(isArray ? "[" : "{"), joined(item, by: separator, call, scope),
-          .text(isArray ? "]" : "}"),
-        ], .json)
+      var items = try joined(item, by: separator, call, scope)
+      if isArray { items = try RevisedCalls(analyzer)?.limited(items) ?? items }
+      return try typing.apply("concat", [.text(isArray ? "[" : "{"), items, .text(isArray ? "]" : "}")], .json)
     case ("lag", _), ("lead", _), ("nth_value", 2), ("first_value", 1), ("last_value", 1), ("ntile", 1):
       var other = call
       let place = name == "ntile" ? 0 : 1
@@ -157,7 +154,7 @@ struct MySQLAggregates: AnalyzerPart {
     if isBinary { between = try typing.mysqlFunction("hex", [between]) }
     if isPlain {
       if isBinary { values = values.replacing([values.children[1]: between]) }
-      return try result(values)
+      return try result(typing.collated(values))
     }
     guard options.count > 1 || parts.count > 1 && analyzer.hasRevisedCalls else {
       return try result(typing.apply("_join_distinct", [.integer(type.folding?.argument ?? 0), values, between], type))

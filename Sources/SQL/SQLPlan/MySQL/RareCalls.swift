@@ -1,6 +1,7 @@
 import Metadata
 import MySQLValues
 import RareMySQL
+import SQLTree
 import SQLTypes
 
 extension Analyzer {
@@ -13,7 +14,8 @@ struct RareCalls: AnalyzerPart {
   let analyzer: Analyzer
 
   /// nil for other functions.
-  func call(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+  func call(_ call: FunctionCall, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    let (name, texts) = (call.name[0], CharacterSetCalls(analyzer: analyzer))
     // The parser's marks on an argument.
     if name == "_as" || name == "_xpath", let first = a.first { return typing.call(name, a, first.type, .inline("$1")) }
     guard analyzer.hasRareCalls else { return nil }
@@ -25,9 +27,46 @@ struct RareCalls: AnalyzerPart {
       let path = a[1].operands(of: "_xpath") ?? [a[1]]
       return try typing.mysqlFunction(name, [a[0], path[0]] + Array(a.dropFirst(2) + path.dropFirst()))
     case ("regexp", 2), ("regexp_like", 2), ("regexp_substr", 2), ("regexp_instr", 2), ("regexp_replace", 3):
+      if analyzer.mysqlSettings.regexFlags.isEmpty, isInOlderColumn(name) { return nil }
       let flags = analyzer.mysqlSettings.regexFlags.union(typing.areBinary(a) ? .binary : [])
       return try typing.mysqlFunction("_" + name, a + [.integer(flags.rawValue)])
+    case ("json_normalize", 1), ("json_equals", 2):
+      return isInOlderColumn(name) ? nil : try typing.mysqlFunction("_sorted_" + name, a)
+    case ("hex", 1) where a[0].kind == .double || a[0].kind == .decimal && a[0].type != .wholeNumber:
+      return isInOlderColumn(name) ? nil : try typing.mysqlFunction("_hex_of_fraction", a)
+    // Only a text of eight or more parts gives a number from 2^63 on.
+    case ("inet_aton", 1): return try typing.apply("_within_unsigned", [typing.mysqlFunction(name, a)], .int8)
+    case ("char", 2...) where a[a.count - 1].isNullLiteral && call.arguments.last?.castCollation != nil:
+      let isStrict = analyzer.mysql?.contains(.strict) == true
+      let bytes = try typing.mysqlFunction(name, a)
+      if let known = bytes.literal?.blobValue, String(validating: known, as: UTF8.self) != nil { return bytes }
+      return try typing.mysqlFunction("_valid_prefix", [bytes, .integer(isStrict ? 1 : 0)])
+    case ("weight_string", 1):
+      if a[0].kind.isNumber { throw SQLError(.featureNotSupported, "WEIGHT_STRING of a number is not supported") }
+      guard a[0].kind == .text else { return try typing.converted(a[0], to: .bytea) }
+      return try typing.mysqlFunction("_weight_string", [a[0], .text(texts.collation(of: a[0]).name)])
+    case ("coercibility", 1):
+      let number = try texts.coercibility(of: a[0], written: call.arguments[0])
+      return try typing.converted(texts.answer(String(number), about: a[0]), to: .int8)
+    case ("charset", 1), ("collation", 1):
+      guard let named = call.arguments[0].castCollation, named != .standard else { return nil }
+      return try texts.answer(name == "charset" ? named.characterSet : named.name, about: a[0])
     default: return RareMySQLFunctions.named(name) == nil ? nil : try typing.mysqlFunction(name, a)
+    }
+  }
+
+  /// Whether a table of the statement stores the function's former results, with which new ones might be compared.
+  private func isInOlderColumn(_ function: String) -> Bool {
+    guard analyzer.expressionLevel == nil else { return false }
+    return analyzer.rangeTable.entries.contains { entry in
+      guard case .table(let table) = entry.source else { return false }
+      return table.columns.lazy.filter(\.isGenerated).compactMap(\.defaultExpression).contains { text in
+        guard text.contains(function + "(") else { return false }
+        guard case .function(let stored)? = try? analyzer.parseExpression(text),
+          case .constant(.integer(let level), _)? = stored.arguments.dropFirst(3).first
+        else { return true }
+        return level < FeatureLevel.rareFunctions
+      }
     }
   }
 }

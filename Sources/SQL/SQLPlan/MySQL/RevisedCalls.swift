@@ -36,10 +36,9 @@ struct RevisedCalls: AnalyzerPart {
     case ("round", 1...2), ("truncate", 2), ("floor", 1), ("ceil", 1), ("ceiling", 1):
       return try dates.rounding(name, a)
     case ("charset", 1), ("collation", 1):
-      // The argument can still make the query an aggregate.
-      let collation = try CharacterSetCalls(analyzer: analyzer).collation(of: a[0])
-      let text = TypedExpression.text(name == "charset" ? collation.characterSet : collation.name)
-      return try typing.mysqlFunction("elt", [.integer(1), text, typing.converted(a[0], to: .text)])
+      let texts = CharacterSetCalls(analyzer: analyzer)
+      let collation = try texts.collation(of: a[0])
+      return try texts.answer(name == "charset" ? collation.characterSet : collation.name, about: a[0])
     case ("name_const", 2): return a[1]
     case ("random_bytes", 1):
       let arguments = try [typing.builtIn("gen_random_bytes", .constant(.integer(1024), .int4)), integer(a[0])]

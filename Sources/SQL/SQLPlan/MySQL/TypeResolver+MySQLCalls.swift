@@ -177,7 +177,8 @@ extension TypeResolver {
     guard value.kind == .decimal, value.type != .unsignedInteger else {
       return declaring(try converted(result, to: value.type), as: isUnsigned(value) ? .unsigned : nil)
     }
-    return digits.relations.isEmpty ? retyped(result, .decimal([fixed])) : shown(result, as: .decimal([value.scale]))
+    return digits.relations.isEmpty && !digits.hasAggregate
+      ? retyped(result, .decimal([fixed])) : shown(result, as: .decimal([value.scale]))
   }
 
   /// A decimal user variable shows its own digits, but what is computed from it has the largest scale.
@@ -229,7 +230,9 @@ extension TypeResolver {
         try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base }
       return sessionCall(
-        name, [a[0], value] + (value.type == .int8 && isUnsigned(value) ? .unsignedBigint : value.type).literals,
+        name,
+        [a[0], value]
+          + (value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type).literals,
         value.type)
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)

@@ -207,6 +207,10 @@ extension TypeResolver {
     let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(values)))
     let type = try comparisonType(values)
     if MySQLValue.Kind(type).isTemporal { return try dateConversions.comparable(values, as: type, by: symbol) }
+    // In MariaDB, a `json` column is a text in `utf8mb4_bin`.
+    let isPadded =
+      type == .text && values.contains { $0.type == .json && $0.isColumn } && analyzer.hasRareCalls
+      && !values.contains { $0.type != .json && $0.isColumn || $0.hasExplicitCollation }
     return try values.map { value throws(SQLError) in
       var value = value
       if MySQLValue.Kind(type) == .text, value.kind == .bytes {
@@ -223,6 +227,7 @@ extension TypeResolver {
         value = try apply("json_unquote", [value], .text)
       }
       value = try converted(value, to: type.base)
+      if isPadded { return .collate(value, .padded) }
       guard let collation = type.collation, value.type.folding != type.folding else { return value }
       return .collate(value, collation)
     }
@@ -333,6 +338,7 @@ extension TypeResolver {
     source = try refusingInvalidDates(source, for: stored)
     var fit = ColumnFit(
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
+    fit.shortensDoubles = source.kind == .double && isRevised && analyzer.hasRareCalls
     fit.takesLargeValues = stored == .unsignedBigint
     (fit.replaces, fit.isRevised) = (replacing, isRevised)
     if isRevised, analyzer.hasRevisedDates { fit.setDateRules(mode) }

@@ -54,15 +54,29 @@ enum NumberFunctions {
       to < 0 ? String(Int64(bitPattern: bits), radix: -to, uppercase: true) : String(bits, radix: to, uppercase: true))
   }
 
-  /// What stands between groups of digits, and before the fraction.
-  private static let separators = [
-    "en_us": (",", "."), "en_gb": (",", "."), "ja_jp": (",", "."), "zh_cn": (",", "."), "de_de": (".", ","),
-    "es_es": (".", ","), "id_id": (".", ","), "de_ch": ("'", "."), "fr_fr": ("", ","), "it_it": ("", ","),
-    "nl_nl": ("", ","), "pt_br": ("", ","), "ru_ru": (" ", ","), "sv_se": (" ", ","),
-  ]
+  /// Each line has what stands between groups of digits, what precedes the fraction, and locales.
+  private static let separators = """
+    ,|.|en_us en_gb en_au en_ca en_in en_nz en_ph en_za en_zw ja_jp ko_kr zh_cn zh_hk zh_tw gu_in he_il hi_in ms_my ta_in
+    ,|.|te_in th_th ur_pk es_do es_gt es_hn es_mx es_ni es_pa es_pe es_pr es_sv es_us ar_ae ar_bh ar_dz ar_eg ar_in ar_iq
+    ,|.|ar_jo ar_kw ar_lb ar_ly ar_ma ar_om ar_qa ar_sd ar_sy ar_tn ar_ye
+    .|,|de_de de_be de_lu es_es es_ar es_bo es_cl es_co es_ec es_py es_uy es_ve be_by da_dk fo_fo hu_hu id_id is_is lt_lt
+    .|,|mn_mn nb_no no_no ro_ro ru_ua sq_al tr_tr uk_ua vi_vn
+    |,|fr_fr fr_be fr_ca fr_ch fr_lu ca_es de_at el_gr eu_es gl_es hr_hr it_it nl_be nl_nl pl_pl pt_br pt_pt sl_si
+     |,|cs_cz es_cr et_ee fi_fi ka_ge lv_lv mk_mk ru_ru sk_sk sv_fi sv_se
+    '|,|it_ch rm_ch
+    '|.|de_ch
+    |.|ar_sa sr_rs
+    """.split(separator: "\n").reduce(into: [String: (String, String)]()) { table, line in
+      let fields = line.split(separator: "|", omittingEmptySubsequences: false).map(String.init)
+      for locale in fields[2].split(separator: " ") { table[String(locale)] = (fields[0], fields[1]) }
+    }
 
   private static let notations: [MySQLFunction] = [
     MySQLFunction("conv", "tii>t") { a in converted(a.text(0), from: a.wrapped(1), to: a.wrapped(2)) },
+    // HEX of a decimal or double, from feature level 25 on. All bits are set if it is out of range.
+    MySQLFunction("_hex_of_fraction", "n>t") { a in
+      .text(String(a.double(0) <= -0x1p63 ? .max : a.bits(0), radix: 16, uppercase: true))
+    },
     MySQLFunction("bin", "t>t") { a in converted(a.text(0), from: 10, to: 2) },
     MySQLFunction("oct", "t>t") { a in converted(a.text(0), from: 10, to: 8) },
     MySQLFunction("format", "vi|t>t", acceptsNull: true) { a throws(SQLError) in
@@ -79,7 +93,8 @@ enum NumberFunctions {
       let number = value.decimal(a.context).value.rounded(toScale: scale)
       let parts = number.absolute().text.split(separator: ".").map(String.init)
       var digits = Array(parts[0])
-      for place in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(contentsOf: group, at: place) }
+      let width = ["en_in", "ta_in", "te_in"].contains(a.text(4).lowercased()) ? 2 : 3
+      for place in stride(from: digits.count - 3, to: 0, by: -width) { digits.insert(contentsOf: group, at: place) }
       return .text((number.isNegative ? "-" : "") + ([String(digits)] + parts.dropFirst()).joined(separator: point))
     },
   ]

@@ -135,8 +135,6 @@ SELECT SOUNDEX('Robert');
 SELECT HEX(AES_ENCRYPT('a', 'key'));
 --> [HEX(AES_ENCRYPT('a', 'key')) text]
 --> 5529FA69BE3A14B5BD8952004C4FCE5A
--- differs: not supported
---< ERROR 1305 42000: function aes_encrypt(unknown, unknown) does not exist. No function matches the given name and argument types. You might 
 SELECT ST_AsText(POINT(1, 2));
 --> [ST_AsText(POINT(1, 2)) text]
 --> POINT(1 2)

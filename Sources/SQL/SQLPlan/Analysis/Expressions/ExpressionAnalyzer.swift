@@ -407,6 +407,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     let typed = zip(conditions, values).map { TypedExpression.TypedBranch(condition: $0.0, result: $0.1) }
     let keepsModifier =
       otherwise != nil || type.keepsBlanks || mysql != nil && (results[0].kind.isNumber || dates.hasFraction(type))
+      || type == .hexadecimalLiteral && analyzer.hasRareCalls
     return .caseWhen(typed, otherwise: otherwise == nil ? nil : results[0], keepsModifier ? type : type.base)
   }
 

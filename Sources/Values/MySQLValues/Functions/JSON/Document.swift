@@ -2,7 +2,7 @@ import SQLTypes
 
 /// A JSON value as MariaDB's functions see it: numbers and strings keep their spelling, and members their order.
 struct Document {
-  enum Kind: String { case object, array, string, number, boolean, null }
+  enum Kind: String, CaseIterable { case object, array, string, number, boolean, null }
 
   var kind: Kind
   /// The text that it was read from. That of an array or object does not follow changes.
@@ -133,6 +133,34 @@ struct Document {
     }
     result.children = order.map { children[$0].normalized }
     return result
+  }
+
+  /// A `normalized` document in which members with the same key are in the order of their values.
+  var withSortedDuplicates: Document {
+    var result = self
+    result.children = children.map(\.withSortedDuplicates)
+    guard kind == .object else { return result }
+    result.children = zip(keys, result.children).sorted {
+      $0.0 == $1.0 ? $0.1.order($1.1) < 0 : $0.0.dropLast().lexicographicallyPrecedes($1.0.dropLast())
+    }.map(\.1)
+    return result
+  }
+
+  /// By kind, then by size, then by content. Negative if this one comes first.
+  private func order(_ other: Document) -> Int {
+    func rank(_ value: Document) -> [Int] {
+      [Kind.allCases.firstIndex(of: value.kind) ?? 0, value.isScalar ? value.source.count : value.children.count]
+    }
+    func compare(_ left: ArraySlice<UInt8>, _ right: ArraySlice<UInt8>) -> Int {
+      left == right ? 0 : left.lexicographicallyPrecedes(right) ? -1 : 1
+    }
+    guard rank(self) == rank(other) else { return rank(self).lexicographicallyPrecedes(rank(other)) ? -1 : 1 }
+    for index in children.indices {
+      let byKey = kind == .object ? compare(keys[index].dropLast(), other.keys[index].dropLast()) : 0
+      let result = byKey == 0 ? children[index].order(other.children[index]) : byKey
+      if result != 0 { return result }
+    }
+    return isScalar ? compare(source, other.source) : 0
   }
 
   private var scientificText: String {

@@ -92,6 +92,13 @@ enum DocumentFunctions {
     reading("json_equals", "tt>i") { value, a in
       a.document(1).map { .boolean($0.normalized.text() == value.normalized.text()) } ?? .null
     },
+    // From feature level 25 on, the order of members with the same key does not count.
+    reading("_sorted_json_normalize", "t>j") { value, _ in .text(value.normalized.withSortedDuplicates.text(blank: ""))
+    },
+    reading("_sorted_json_equals", "tt>i") { value, a in
+      let texts = [value, a.document(1)].map { $0?.normalized.withSortedDuplicates.text() }
+      return texts[1] == nil ? .null : .boolean(texts[0] == texts[1])
+    },
   ]
 
   /// A function of a document and paths, each with a value unless `hasValues` is false. It is NULL if a change returns false.
