@@ -274,7 +274,8 @@ final class LocalConnection {
         defer { session.keptValues = kept }
         return try connection.call(
           ObjectID(rawValue: oid(arguments[0])), asSet: arguments[1] == .integer(1), types: arguments.type(2),
-          arguments.all.dropFirst(3))
+          collation: arguments.integer(3) == 0 ? nil : TextCollation(oid: UInt16(clamping: arguments.integer(3))),
+          arguments.all.dropFirst(4))
       },
       ScalarFunction("pg_notify", 2, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
         guard let functions = current.context?.functions else { throw noSession }

@@ -25,6 +25,8 @@ package final class PreparedCommand: ParsedStatement {
   @LoopActor package var replanned: (analyzed: AnalyzedStatement, searchPath: [String])? {
     didSet { workload = nil }
   }
+  /// When the client prepared it, in microseconds since 2000-01-01 UTC.
+  @LoopActor package var preparedMicroseconds: Int64 = 0
   /// Of its present plan.
   @LoopActor package internal(set) var workload: WorkloadTallies.Tally?
   /// The catalog and the session's context in which the plan was last found to be valid.

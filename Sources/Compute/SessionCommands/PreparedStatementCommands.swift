@@ -60,6 +60,7 @@ package struct PreparedStatementCommands {
       oids.append(resolved.oid == SQLType.unknown.oid ? 0 : resolved.oid)
     }
     runner.plans.prepared[name] = try await runner.plans.inner(inner, text: text, declaredTypes: oids)
+    runner.plans.prepared[name]?.preparedMicroseconds = session.statementMicroseconds
   }
 
   private func execute(

@@ -38,7 +38,8 @@ struct SessionTables {
     return (session.plans.prepared.map { ($0.key.text, $0.value, true) } + byMessage).sorted { $0.0 < $1.0 }.map {
       name, command, isFromSQL in
       [
-        .text(name), .text(command.text), .null, .text(ArrayText.text(command.parameterTypes.map { String($0.oid) })),
+        .text(name), .text(command.text), .integer(command.preparedMicroseconds),
+        .text(ArrayText.text(command.parameterTypes.map { String($0.oid) })),
         .boolean(isFromSQL), .integer(0), .integer(0),
       ]
     }

@@ -60,7 +60,12 @@ extension Call {
       try SQLParser.checkStrings(in: text) { interpreter.planner.session.settings[$0] }
       let values = try using.map { (sql) throws(SQLError) in try value(sql) }
       return try SQLParser.parse(text).map { (parsed) throws(SQLError) in
-        try statement(text, parsed.statement, values.indices.map { .init("$\($0 + 1)", slot: $0) }, values)
+        var statement = try statement(
+          text, parsed.statement, values.indices.map { .init("$\($0 + 1)", slot: $0) }, values)
+        // The values of USING bring no collations along.
+        statement.variables?.callCollation = nil
+        statement.variables?.declaredCollations = [:]
+        return statement
       }
     }
   }

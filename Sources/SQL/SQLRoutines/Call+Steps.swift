@@ -95,7 +95,7 @@ extension Call {
       routine.types[slot] = type
     }
     if let collation = variable.collation {
-      type = try type?.collated(by: interpreter.planner.collation(collation), ordersParts: true)
+      declaredCollations[slot] = try interpreter.planner.collation(collation)
     }
     set(slot, Value(.null, type!))
     isOpen[slot] = type!.isOpenRecord

@@ -19,6 +19,10 @@ final class Call {
   /// What a function that returns a set has returned so far.
   private(set) var set: [String?] = []
   private var setBytes = 0
+  /// That of the arguments.
+  var collation: TextCollation?
+  /// By slot: what COLLATE says.
+  var declaredCollations: [Int: TextCollation] = [:]
   var returned: Value?
   var step: Program.Step?
   var foundSlot = 0
@@ -224,6 +228,7 @@ final class Call {
     var scope = RoutineVariables(
       names, values.map(\.type), conflict: routine.program.conflict, tables: tables.mapValues(\.relation))
     scope.isBound = routine.function.isBound
+    (scope.callCollation, scope.declaredCollations) = (collation, declaredCollations)
     scope.formerFunctionLevel = interpreter.planner.image.formerFunctionLevel(of: routine.function)
     if routine.program.mysql != nil {
       (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table)
@@ -238,7 +243,7 @@ final class Call {
     if let plan = plans[sql.number] { return plan }
     let settings = literalSettings(of: sql)
     var plan = routine.plans[sql.number].first {
-      $0.literalSettings == settings && $0.holds(for: variables, as: target, interpreter)
+      $0.literalSettings == settings && $0.collation == collation && $0.holds(for: variables, as: target, interpreter)
         && (!routine.program.isExtended || $0.hasDeclaredTypes(of: scope([], variables)))
     }
     if plan == nil {

@@ -50,7 +50,9 @@ package final class Interpreter {
   /// SQLite's `pg_routine`.
   ///
   /// - Parameter types: a record of the result and the arguments.
-  package func call(_ id: ObjectID, asSet: Bool, types: SQLType, _ arguments: ArraySlice<StoredValue>) throws(SQLError)
+  package func call(
+    _ id: ObjectID, asSet: Bool, types: SQLType, collation: TextCollation?, _ arguments: ArraySlice<StoredValue>
+  ) throws(SQLError)
     -> StoredValue
   {
     let (routine, types) = (try routine(id), types.composite?.attributes.map(\.type) ?? [.void])
@@ -72,6 +74,7 @@ package final class Interpreter {
       return argument.isInput ? inputs.popFirst() : function.isProcedural ? Value(.null, type ?? .text) : nil
     }
     let call = Call(routine, values + (function.isMySQL ? [] : [Value(.null, types[0])]), result: types[0], self)
+    call.collation = collation
     let value = try call.run()
     return asSet ? .text(ArrayText.text(function.returnsSet ? call.set : [value.storedText])) : value.stored
   }

@@ -81,6 +81,7 @@ final class ExpressionPlan {
   let places: [(slot: Int, field: Int?)]
   let target: SQLType?
   let literalSettings: LiteralSettings?
+  let collation: TextCollation?
   private let used: [(slot: Int, type: SQLType)]
   private let environment: [String]
   private let declared: ([MySQLType?], [Int: [MySQLType?]])
@@ -109,7 +110,7 @@ final class ExpressionPlan {
     used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }
     declared = (variables.declaredTypes, variables.fieldTypes)
     (environment, generation) = (interpreter.environment, interpreter.generation)
-    literalSettings = variables.literalSettings
+    (literalSettings, collation) = (variables.literalSettings, variables.callCollation)
   }
 
   /// ALTER TABLE can change the type behind TYPE OF.

@@ -102,7 +102,9 @@ package final class ComputeSession: SessionBackend {
   package func parse(_ sql: String, parameterTypes: [UInt32]) async throws(SQLError) -> any ParsedStatement {
     if !state.isServed, transaction == nil { try await state.awaitEpoch() }
     defer { tieLocksToTransaction() }
-    return try await plans.command(sql, declaredTypes: parameterTypes) as PreparedCommand
+    let command: PreparedCommand = try await plans.command(sql, declaredTypes: parameterTypes)
+    command.preparedMicroseconds = services.now
+    return command
   }
 
   package func execute(

@@ -26,7 +26,7 @@ extension ClusterDecider {
     if decision.image.featureLevel < FeatureLevel.exactLocales, level >= FeatureLevel.exactLocales {
       // See `Image.hasRevisedExtensions`.
       list(
-        Array(FormerFunctionUsers(decision.image).citextDatabases.union(databasesWithASCIILetters)),
+        Array(FormerFunctionUsers(decision.image).databasesOfLevel24.union(databasesWithASCIILetters)),
         in: "sql.former_letters")
     }
     decision.emit(.featureLevelRaised(level))

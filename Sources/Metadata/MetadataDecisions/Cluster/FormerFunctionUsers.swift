@@ -7,8 +7,8 @@ struct FormerFunctionUsers {
   private(set) var routines: Set<ObjectID> = []
   /// The databases where such an expression or routine may use letter case, accents or regular expressions.
   private(set) var databases: Set<ObjectID> = []
-  /// Those where it may call a function that ignores the case of `citext` from feature level 25.
-  private(set) var citextDatabases: Set<ObjectID> = []
+  /// Those where it may call a function that follows `citext` or its arguments' collation only from feature level 25.
+  private(set) var databasesOfLevel24: Set<ObjectID> = []
 
   private static let textFunctions: Set<Substring> = [
     "lower", "upper", "initcap", "ilike", "similar", "substring", "unaccent",
@@ -23,19 +23,21 @@ struct FormerFunctionUsers {
       var texts = tables.flatMap { Self.storedExpressions(of: $0, in: image) }
       var unreached = (functions[id] ?? []).map { (function: $0, words: Self.words(in: $0.name)) }
       let hasCitext = image.extensions.values.contains { $0.name == "citext" && database($0.schemaID) == id }
+      let hasCollations = tables.flatMap(\.columns).contains { image.resolved($0.type).withoutDomain.collation != nil }
       while let text = texts.popLast() {
         let words = Self.words(in: text)
         if text.contains("~") || words.contains(where: { Self.textFunctions.contains($0) || $0.hasPrefix("regexp_") }) {
           databases.insert(id)
         }
         if hasCitext, words.contains(where: { Self.citextFunctions.contains($0) || $0.hasPrefix("regexp_") }) {
-          citextDatabases.insert(id)
+          databasesOfLevel24.insert(id)
         }
         unreached.removeAll { function, name in
           // A cast can be implicit. The body of an operator or a cast calls its function.
           let isNamed = function.isRoutine ? words.isSuperset(of: name) : text.contains(function.name)
           guard isNamed || function.name == FunctionDefinition.castName else { return false }
           if function.isRoutine { routines.insert(function.id) }
+          if hasCollations { databasesOfLevel24.insert(id) }
           texts.append(function.body)
           return true
         }

@@ -12,7 +12,7 @@ extension Analyzer {
     guard !named.isEmpty else { return nil }
     var arguments = try expressions.all(call.arguments, scope)
     let count = named[0].hasOptions ? min(arguments.count, named[0].arguments.count) : arguments.count
-    guard let function = named.first(where: { $0.arguments.count == count }) else {
+    guard var function = named.first(where: { $0.arguments.count == count }) else {
       throw typing.noFunction(call, arguments.map(\.type))
     }
     for (place, type) in function.arguments.enumerated() {
@@ -21,6 +21,9 @@ extension Analyzer {
         arguments[place] = try typing.coerce(arguments[place], to: type, .implicit)
       }
       guard arguments[place].type.isArray == type.isArray else { throw typing.noFunction(call, arguments.map(\.type)) }
+    }
+    if function.name == "_pg_expandarray", let element = arguments[0].type.elementType {
+      function.columns[0].type = element
     }
     for place in count..<arguments.count {
       arguments[place] = try typing.coerce(arguments[place], to: call.isVariadic ? .textArray : .text, .implicit)

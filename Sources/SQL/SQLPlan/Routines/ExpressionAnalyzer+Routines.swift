@@ -20,9 +20,14 @@ struct RoutineCall {
 
   /// The call by SQLite: the function's id, the types of its result and arguments as those of a record, and the arguments. A
   /// set is an array of texts.
+  /// That of the arguments, which the routine's variables take.
+  var collation: TextCollation?
+
   func expression(asSet: Bool) -> TypedExpression {
     let types = SQLType.record(of: ([result] + arguments.map(\.type)).map { .init(name: "", type: $0) })
-    let list = ["\(function.id)", asSet ? "1" : "0", types.argument] + arguments.indices.map { "$\($0 + 1)" }
+    let list =
+      ["\(function.id)", asSet ? "1" : "0", types.argument, "\(collation?.oid ?? 0)"]
+      + arguments.indices.map { "$\($0 + 1)" }
     let signature = FunctionSignature(
       kind: .function, name: function.name, argumentTypes: arguments.map(\.type),
       resultType: asSet ? .textArray : result.withoutDomain,
@@ -237,7 +242,9 @@ extension ExpressionAnalyzer {
     return RoutineCall(
       function: function, arguments: arguments, places: function.arguments.indices.map(targets.firstIndex),
       result: try result(of: function, concrete),
-      state: try concrete(resolved(function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) } ?? .void)))
+      state: try concrete(resolved(function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) } ?? .void)),
+      collation: mysql == nil && !function.isMySQL && ExtensionLetters(analyzer: analyzer).areRevised
+        ? try typing.collations(of: given).first : nil)
   }
 
   func result(of function: FunctionDefinition, _ concrete: (SQLType) throws(SQLError) -> SQLType) throws(SQLError)

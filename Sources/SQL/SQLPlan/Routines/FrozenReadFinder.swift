@@ -28,7 +28,10 @@ struct FrozenReadFinder {
   /// nil if the statement has no such reads, or if this analysis does not show them.
   init?(_ analyzer: Analyzer) {
     (self.analyzer, isMySQL) = (analyzer, analyzer.mysql != nil)
-    guard isMySQL ? analyzer.changing.appliesEverywhere : analyzer.dependencies.readsSettings else { return nil }
+    let needs = analyzer.dependencies
+    guard isMySQL ? analyzer.changing.appliesEverywhere : needs.readsSettings || !needs.volatileRoutines.isEmpty else {
+      return nil
+    }
   }
 
   /// - Parameter feedsRoutines: whether routines may run after each row that the query returns.
@@ -278,6 +281,8 @@ struct FrozenReadFinder {
         let parameter = try? analyzer.writes.rowParameter(name)
       else { return analyzer.frozenReads.hasAllSettings = true }
       analyzer.frozenReads.settings.append(parameter)
+    } else if !analyzer.dependencies.volatileRoutines.isEmpty {
+      analyzer.frozenReads.settings += TypedExpression.call(call).formatSettings.map { .constant(.text($0)) }
     }
   }
 }

@@ -47,7 +47,7 @@ extension RowwisePlanner {
   func noteFrozenReads(
     _ actions: [Action], from: [FromNode], where condition: TypedExpression?, isSorted: Bool, limit: TypedExpression?
   ) {
-    analyzer.noteTimeZoneReads(
+    analyzer.noteFormatReads(
       in: Query(Select(targets: actions.flatMap { $0.values.values }, from: from, condition: condition)))
     guard conflictClause == nil, analyzer.isStepwise || analyzer.searchChangesSettings,
       var finder = FrozenReadFinder(analyzer)
@@ -108,32 +108,25 @@ extension RowwisePlanner {
 }
 
 extension Analyzer {
-  /// Shards and precomputed parameters convert times in the zone that the statement began with, whatever its `set_config` does.
-  fileprivate func noteTimeZoneReads(in query: @autoclosure () -> Query) {
+  /// Shards and precomputed parameters convert values by the settings that the statement began with, whatever its `set_config` does.
+  fileprivate func noteFormatReads(in query: @autoclosure () -> Query) {
     guard searchChangesSettings, mysql == nil else { return }
-    var (walker, converts) = (QueryWalker(rangeTable: rangeTable), false)
-    walker.onExpression = { expression in
-      expression.visit(intoQueries: false) { part in
-        let types = ([part] + part.children).map(\.type.withoutDomain.base)
-        if types.contains(.timestamptz), types.contains(where: { $0 != .timestamptz && $0 != .bool }) {
-          converts = true
-        }
-      }
-    }
+    var (walker, names) = (QueryWalker(rangeTable: rangeTable), Set<String>())
+    walker.onExpression = { $0.visit(intoQueries: false) { names.formUnion($0.formatSettings) } }
     walker.walk(query())
-    if converts { frozenReads.settings.append(.constant(.text("timezone"))) }
+    frozenReads.settings += names.sorted().map { .constant(.text($0)) }
   }
 
   /// For a SELECT statement.
   func noteFrozenReads(of query: Query) {
-    noteTimeZoneReads(in: query)
+    noteFormatReads(in: query)
     guard dependencies.runsRoutines || searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
     finder.visit(query, feedsRoutines: false, rereads: true)
   }
 
   /// For the source of an INSERT.
   func noteFrozenReads(of query: Query, insertedInto table: TableDefinition) {
-    noteTimeZoneReads(in: query)
+    noteFormatReads(in: query)
     guard isStepwise || searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
     // MySQL finishes a SELECT from the written table before it inserts a row.
     var readsTarget = false
@@ -143,5 +136,25 @@ extension Analyzer {
     }
     if mysql != nil, case .select = query.body { walker.walk(query) }
     finder.visit(query, feedsRoutines: isStepwise && !readsTarget, rereads: true)
+  }
+}
+
+extension TypedExpression {
+  /// The settings by which this operation may convert its operands.
+  var formatSettings: [String] {
+    let types = ([self] + children).map(\.type.withoutDomain.base)
+    let usesZone = types.contains(.timestamptz) && types.contains { $0 != .timestamptz && $0 != .bool }
+    var names = usesZone ? ["timezone"] : []
+    guard case .call(let call) = self, !call.isRoutine, types.contains(where: { $0.category == .string }),
+      call.isCast || call.signature.argumentTypes.contains(where: { $0.category == .pseudo })
+    else { return names }
+    let formats: [(String, [SQLType])] = [
+      ("datestyle", [.date, .timestamp, .timestamptz]), ("intervalstyle", [.interval]), ("bytea_output", [.bytea]),
+      ("extra_float_digits", [.float4, .float8]),
+    ]
+    for (name, affected) in formats where types.contains(where: { $0.hasPart { affected.contains($0.base) } }) {
+      names.append(name)
+    }
+    return names
   }
 }

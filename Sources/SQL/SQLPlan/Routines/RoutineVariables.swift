@@ -21,6 +21,9 @@ package struct RoutineVariables: Sendable, Hashable {
   package var formerFunctionLevel: UInt32?
   /// nil: date and time literals follow the session's present settings.
   package var literalSettings: LiteralSettings?
+  /// The variables' collations by slot, and the one that the others take from the call's arguments.
+  package var declaredCollations: [Int: TextCollation] = [:]
+  package var callCollation: TextCollation?
   /// In MySQL's dialect: the declared types by slot, and the table of a trigger's NEW and OLD.
   package var declaredTypes: [MySQLType?] = []
   package var rowTable: ObjectID?
@@ -42,7 +45,8 @@ package struct RoutineVariables: Sendable, Hashable {
       && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
       && left.fieldTypes == right.fieldTypes
       && left.formerFunctionLevel == right.formerFunctionLevel && left.collation == right.collation
-      && left.literalSettings == right.literalSettings
+      && left.literalSettings == right.literalSettings && left.declaredCollations == right.declaredCollations
+      && left.callCollation == right.callCollation
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
   }
 
@@ -128,7 +132,10 @@ extension ExpressionAnalyzer {
       analyzer.variables!.places.firstIndex { $0.slot == slot && $0.field == field }!
     )
     analyzer.dependencies.variables.insert(place)
-    let type = field.flatMap { whole.composite?.attributes[$0].type.withoutDomain } ?? whole
+    var type = field.flatMap { whole.composite?.attributes[$0].type.withoutDomain } ?? whole
+    if let collation = analyzer.variables?.declaredCollations[slot] ?? analyzer.variables?.callCollation, field == nil {
+      type = (try? type.collated(by: collation, ordersParts: typing.ordersParts)) ?? type
+    }
     return .parameter(place + 1, type.oid == SQLType.unknown.oid ? .text : analyzer.available(type))
   }
 

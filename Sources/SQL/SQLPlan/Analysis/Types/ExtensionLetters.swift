@@ -78,7 +78,7 @@ struct ExtensionLetters: AnalyzerPart {
 }
 
 extension Image {
-  /// false if the database's keys or indexes may depend on how `citext` and `pg_trgm` worked before feature level 25.
+  /// false if the database's keys or indexes may depend on how `citext`, `pg_trgm` and routines treated letters before feature level 25.
   func hasRevisedExtensions(_ databaseID: ObjectID?) -> Bool {
     featureLevel >= FeatureLevel.exactLocales && databaseID.map { isFormer($0, listedIn: "sql.former_letters") } != true
   }
