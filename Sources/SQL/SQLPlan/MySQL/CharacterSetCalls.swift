@@ -55,10 +55,5 @@ struct CharacterSetCalls: AnalyzerPart {
 
 extension Expression {
   /// nil unless it is a cast to a text.
-  var castCollation: MySQLCollation? {
-    guard case .function(let call) = self, call.name == ["_cast"],
-      case .constant(.string(let type), _)? = call.arguments.last
-    else { return nil }
-    return MySQLType(encoded: type)?.collation
-  }
+  var castCollation: MySQLCollation? { if case .function(let call) = self { call.castType?.collation } else { nil } }
 }

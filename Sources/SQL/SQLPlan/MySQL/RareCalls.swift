@@ -30,8 +30,15 @@ struct RareCalls: AnalyzerPart {
       if analyzer.mysqlSettings.regexFlags.isEmpty, isInOlderColumn(name) { return nil }
       let flags = analyzer.mysqlSettings.regexFlags.union(typing.areBinary(a) ? .binary : [])
       return try typing.mysqlFunction("_" + name, a + [.integer(flags.rawValue)])
-    case ("json_normalize", 1), ("json_equals", 2):
-      return isInOlderColumn(name) ? nil : try typing.mysqlFunction("_sorted_" + name, a)
+    case ("json_length", 2) where a[1].kind.isNumber: return nil
+    case _ where MySQLFunction.readersOfDuplicateKeys.contains(name):
+      let fits = MySQLFunction.named(name, isRevised: true).first?.letters(count: a.count) != nil
+      return fits && !isInOlderColumn(name) ? try typing.mysqlFunction("_all_" + name, a) : nil
+    case ("like", 3):
+      guard let escape = a[2].literal?.textValue, !["", "\\"].contains(escape), a[1].kind == .text,
+        a[1].literal?.textValue?.hasSuffix(escape) != false
+      else { return nil }
+      return try typing.otherCall(name, [a[0], typing.mysqlFunction("_closed_pattern", [a[1], a[2]]), a[2]])
     case ("hex", 1) where a[0].kind == .double || a[0].kind == .decimal && a[0].type != .wholeNumber:
       return isInOlderColumn(name) ? nil : try typing.mysqlFunction("_hex_of_fraction", a)
     // Only a text of eight or more parts gives a number from 2^63 on.

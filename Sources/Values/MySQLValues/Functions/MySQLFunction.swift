@@ -118,6 +118,7 @@ package struct MySQLArguments {
   let values: [StoredValue]
   package let context: ConversionContext
   var readsEscapedZero = false
+  var readsDuplicateKeys = false
   var dateRules: DateRules = []
 
   package var count: Int { values.count }

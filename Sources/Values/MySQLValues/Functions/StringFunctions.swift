@@ -68,6 +68,11 @@ enum StringFunctions {
       }
       return StoredValue(scalars: kept)
     },
+    // A pattern of LIKE and its escape character, which stands for itself at the end. From feature level 25 on.
+    MySQLFunction("_closed_pattern", "st>s") { a in
+      let count = a.text(0).unicodeScalars.reversed().prefix { [$0] == a.scalars(1) }.count
+      return count.isMultiple(of: 2) ? a[0] : .text(a.text(0) + a.text(1))
+    },
     MySQLFunction("soundex", "t>t") { a in .text(soundex(a.scalars(0))) },
     MySQLFunction("natural_sort_key", "t>t") { a in .text(naturalSortKey(a.text(0))) },
   ]

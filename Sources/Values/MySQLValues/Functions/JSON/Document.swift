@@ -52,6 +52,11 @@ struct Document {
     return keys.firstIndex { Self.content($0) == wanted }
   }
 
+  func indexes(ofKey key: ArraySlice<UInt8>) -> [Int] {
+    let wanted = Self.content(key)
+    return keys.indices.filter { Self.content(keys[$0]) == wanted }
+  }
+
   mutating func append(_ value: Document, key: ArraySlice<UInt8>) {
     keys.append(key)
     children.append(value)

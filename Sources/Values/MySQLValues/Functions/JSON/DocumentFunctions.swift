@@ -32,7 +32,7 @@ enum DocumentFunctions {
     },
     reading("json_compact", "t>j") { value, _ in .text(value.text(blank: "")) },
     reading("json_loose", "t>j") { value, _ in .text(value.text()) },
-    reading("json_normalize", "t>j") { value, _ in .text(value.normalized.text(blank: "")) },
+    reading("json_normalize", "t>j") { value, a in .text(a.normalized(value)) },
     MySQLFunction("json_valid", "t>i") { a in .boolean(a.document(0) != nil) },
     MySQLFunction("json_unquote", "t>t") { a in
       guard let value = a.document(0, .firstValue), value.kind == .string else { return a[0] }
@@ -49,7 +49,7 @@ enum DocumentFunctions {
       return .text((isList ? .array(found.map { document[$0] }) : document[first]).text())
     },
     MySQLFunction("json_value", "tt>t") { a in
-      guard let value = a.part(of: a.document(0, .untilError), at: 1), value.isScalar, value.kind != .null else {
+      guard let value = a.part(of: a.document(0, .untilError), at: 1, where: \.isScalar), value.kind != .null else {
         return .null
       }
       return .text(value.kind != .boolean ? value.unquoted : value.unquoted == "true" ? "1" : "0")
@@ -90,14 +90,7 @@ enum DocumentFunctions {
       return .boolean(one.overlaps(other))
     },
     reading("json_equals", "tt>i") { value, a in
-      a.document(1).map { .boolean($0.normalized.text() == value.normalized.text()) } ?? .null
-    },
-    // From feature level 25 on, the order of members with the same key does not count.
-    reading("_sorted_json_normalize", "t>j") { value, _ in .text(value.normalized.withSortedDuplicates.text(blank: ""))
-    },
-    reading("_sorted_json_equals", "tt>i") { value, a in
-      let texts = [value, a.document(1)].map { $0?.normalized.withSortedDuplicates.text() }
-      return texts[1] == nil ? .null : .boolean(texts[0] == texts[1])
+      a.document(1).map { .boolean(a.normalized($0) == a.normalized(value)) } ?? .null
     },
   ]
 
@@ -151,7 +144,7 @@ enum DocumentFunctions {
       var path = path
       guard let last = path.steps.popLast() else { return false }
       if let parent = path.positions(in: document).first,
-        let index = DocumentPath.follow(last, in: document[parent]).first?.first
+        let index = path.follow(last, in: document[parent]).first?.first
       {
         document[parent].remove(at: index)
       }
@@ -188,7 +181,25 @@ enum DocumentFunctions {
   ]
 }
 
+extension MySQLFunction {
+  /// These have a second form, whose name begins with `_all_`.
+  package static let readersOfDuplicateKeys = [
+    "json_value", "json_query", "json_length", "json_exists", "json_extract", "json_contains", "json_contains_path",
+    "json_search", "json_normalize", "json_equals",
+  ]
+}
+
 extension MySQLArguments {
+  fileprivate func normalized(_ value: Document) -> String {
+    (readsDuplicateKeys ? value.normalized.withSortedDuplicates : value.normalized).text(blank: "")
+  }
+
+  private func path(_ place: Int) -> DocumentPath? {
+    var path = DocumentPath(text(place))
+    path?.findsDuplicateKeys = readsDuplicateKeys
+    return path
+  }
+
   func document(_ place: Int, _ extent: DocumentParser.Extent = .whole) -> Document? {
     DocumentParser.parse(text(place), extent)
   }
@@ -196,20 +207,22 @@ extension MySQLArguments {
   /// The remaining arguments; nil if one is not a path.
   fileprivate func paths(from first: Int) -> [DocumentPath]? {
     let places = values.indices.dropFirst(first)
-    let paths = places.compactMap { DocumentPath(text($0)) }
+    let paths = places.compactMap(path)
     return paths.count == places.count ? paths : nil
   }
 
-  fileprivate func part(of document: Document?, at place: Int) -> Document? {
+  fileprivate func part(of document: Document?, at place: Int, where test: (Document) -> Bool = { _ in true })
+    -> Document?
+  {
     guard place < count, let document else { return document }
-    guard let path = DocumentPath(text(place)), !path.hasWildcard else { return nil }
-    return path.positions(in: document).first.map { document[$0] }
+    guard let path = path(place), !path.hasWildcard else { return nil }
+    return path.positions(in: document).map { document[$0] }.first(where: test)
   }
 
   /// The values that the second argument finds in the first.
   fileprivate func matches(_ extent: DocumentParser.Extent) -> [Document]? {
     guard let document = document(0, extent) else { return nil }
-    return DocumentPath(text(1))?.positions(in: document).map { document[$0] }
+    return path(1)?.positions(in: document).map { document[$0] }
   }
 
   fileprivate func wantsAll(_ place: Int) -> Bool? { ["one": false, "all": true][text(place).lowercased()] }

@@ -11,6 +11,7 @@ struct DocumentPath {
   }
 
   var steps: [Step] = []
+  var findsDuplicateKeys = false
 
   init?(_ text: String) {
     var rest = Array(text.utf8).drop(while: isBlank)
@@ -56,15 +57,16 @@ struct DocumentPath {
   func positions(in document: Document) -> [[Int]] {
     steps.reduce([[]]) { positions, step in
       if step == .anyDepth { return document.positions(within: positions) }
-      let found = positions.flatMap { start in Self.follow(step, in: document[start]).map { start + $0 } }
+      let found = positions.flatMap { start in follow(step, in: document[start]).map { start + $0 } }
       return positions.count > 1 ? Set(found).sorted { $0.lexicographicallyPrecedes($1) } : found
     }
   }
 
-  static func follow(_ step: Step, in value: Document) -> [[Int]] {
+  func follow(_ step: Step, in value: Document) -> [[Int]] {
     func counted(_ index: Int) -> Int { index < 0 ? value.children.count + index : index }
     let indexes = value.children.indices
     switch (step, value.kind) {
+    case (.member(let key), _) where findsDuplicateKeys: return value.indexes(ofKey: key).map { [$0] }
     case (.member(let key), _): return value.index(ofKey: key).map { [[$0]] } ?? []
     case (.element(let index), .array): return indexes.contains(counted(index)) ? [[counted(index)]] : []
     case (.element(0), _): return [[]]
