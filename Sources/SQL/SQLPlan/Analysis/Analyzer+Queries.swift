@@ -2,7 +2,7 @@ import MySQLValues
 import SQLTree
 import SQLTypes
 
-// Queries: WITH, VALUES, set operations, LIMIT; SELECT itself is in Analyzer+Select.swift.
+// Queries: WITH, VALUES, LIMIT; SELECT itself is in Analyzer+Select.swift.
 extension Analyzer {
   /// Resolves a query. Literals of unknown type become text unless `keepsUnknown`, if the caller resolves them.
   func analyzeQuery(
@@ -21,8 +21,8 @@ extension Analyzer {
     case .values(let rows):
       query = try values(rows, statement, scope, keepsUnknown: keepsUnknown)
       selectScope = nil
-    case .setOperation(let operation, let isAll, let left, let right):
-      query = try setOperation(operation, isAll, left, right, statement, scope)
+    case .setOperation:
+      query = try SetOperations(analyzer: self).query(statement, scope)
       selectScope = nil
     }
     query.commonTables = tables
@@ -162,48 +162,10 @@ extension Analyzer {
     return query
   }
 
-  // MARK: - Set operations
-
-  private func setOperation(
-    _ operation: SelectStatement.SetOperation, _ isAll: Bool, _ left: SelectStatement, _ right: SelectStatement,
-    _ statement: SelectStatement, _ scope: Scope
-  ) throws(SQLError) -> Query {
-    var first = try analyzeQuery(left, parent: scope, keepsUnknown: true)
-    var second = try analyzeQuery(right, parent: scope, keepsUnknown: true)
-    let name = operation.name
-    guard first.columns.count == second.columns.count else {
-      throw failure(
-        .syntaxError, "each \(name) query must have the same number of columns", at: firstLocation(right)
-      ).caused(by: .setOperationColumnCount)
-    }
-    var types: [SQLType] = []
-    for index in first.columns.indices {
-      let pair = [sample(first, index), sample(second, index)]
-      types.append(try typing.commonType(pair, context: name, at: firstLocation(right)))
-    }
-    if mysql != nil, case .setOperation = first.body { first = first.collated(like: types) }
-    first = try coerceColumns(first, types, context: name)
-    second = try coerceColumns(second, types, context: name)
-    var columns = first.columns
-    for index in columns.indices {
-      columns[index].tableOID = 0
-      columns[index].columnNumber = 0
-      guard !isAll || operation != .union else { continue }
-      try checkEquality(types[index])
-      if types[index].groupingFunction != nil {
-        throw unsupported(
-          "\(name) over type \(types[index].base.displayName)", hint: "Use SELECT DISTINCT over UNION ALL, or EXISTS.")
-      }
-    }
-    var query = Query(
-      body: .setOperation(operation, isAll: isAll, left: first, right: second), columns: columns,
-      outputRelation: rangeTable.addOutput(columns))
-    query.orderBy = try outputOrder(statement.orderBy, query, isSetOperation: true)
-    return query
-  }
+  // MARK: - Columns
 
   /// A stand-in for a column's values. In MySQL's dialect it matters what they are: NULL has no type, a string has one.
-  private func sample(_ query: Query, _ index: Int) -> TypedExpression {
+  func sample(_ query: Query, _ index: Int) -> TypedExpression {
     if mysql != nil, case .select(let select) = query.body { return select.targets[index] }
     // A nested operation keeps the collation that its columns or COLLATE have given it.
     if mysql != nil, query.columns[index].type.collation != nil,
@@ -212,14 +174,6 @@ extension Analyzer {
       return .column(relation: query.outputRelation, index: index, query.columns[index].type)
     }
     return .constant(.null, query.columns[index].type)
-  }
-
-  private func firstLocation(_ statement: SelectStatement) -> SourceLocation {
-    switch statement.body {
-    case .select(let core): core.targets.first.map { expressions.location($0.expression, $0.location) } ?? -1
-    case .values(let rows): rows.first?.first.map { location($0) } ?? -1
-    case .setOperation(_, _, let left, _): firstLocation(left)
-    }
   }
 
   /// 42883 for types without equality.
@@ -272,7 +226,7 @@ extension Analyzer {
   }
 
   /// ORDER BY for VALUES and set operations: output columns by name or position.
-  private func outputOrder(
+  func outputOrder(
     _ items: [SortItem], _ query: Query, isSetOperation: Bool
   ) throws(SQLError) -> [SortKey] {
     var keys: [SortKey] = []
@@ -393,17 +347,6 @@ extension Analyzer {
       try typing.dateConversions.compared(column: column, as: types[index], with: tests[index], by: symbol)
     }
     return .subquery(TypedSubquery(kind: .compare(values, operators, isAll: isAll), query: coerced))
-  }
-}
-
-extension SelectStatement.SetOperation {
-  /// Its keyword.
-  var name: String {
-    switch self {
-    case .union: "UNION"
-    case .intersect: "INTERSECT"
-    case .except: "EXCEPT"
-    }
   }
 }
 
