@@ -21,6 +21,8 @@ final class ImportControl: Sendable {
     var sequences: @LoopActor @Sendable ([ObjectID]) async throws -> [SequenceDefinition]
     /// Catches up with the log first.
     var definitionsVersion: @LoopActor @Sendable () async throws -> Int?
+    /// Catches up with the log first.
+    var image: @LoopActor @Sendable () async throws -> Image
   }
 
   /// The least time between two records of progress.
@@ -87,6 +89,27 @@ final class ImportControl: Sendable {
   /// The present value of `DefinitionsVersion`.
   func definitionsVersion() throws -> Int? {
     try Awaited(onLoop: services.definitionsVersion).value(unlessInterrupted: sockets)
+  }
+
+  /// The source's tables, with `dropsNegativeZero` as the cluster has them.
+  func copiedTables(of source: any Database) throws -> [ImportedTable] {
+    var tables = try source.tables(plan)
+    guard tables.contains(where: { $0.columns.contains(where: \.isFloat) }) else { return tables }
+    let whole = try Awaited(onLoop: services.image).value(unlessInterrupted: sockets)
+    guard let database = whole.database(named: plan.database) else { return tables }
+    let image = whole.seen(from: database.id, temporarySchema: nil)
+    for (place, table) in tables.enumerated() {
+      guard let schema = image.schema(named: table.schema),
+        let id = image.relationNames[RelationKey(schemaID: schema.id, name: table.name)]
+      else { continue }
+      let copies = image.leaves(of: id).flatMap(\.columns)
+      for (index, column) in table.columns.enumerated() where column.isFloat {
+        tables[place].columns[index].dropsNegativeZero = copies.contains {
+          $0.name == column.name && !$0.keepsNegativeZero
+        }
+      }
+    }
+    return tables
   }
 
   /// Whether the cluster's feature level has `Import.Outcome`.

@@ -76,6 +76,10 @@ package final class ImportRunner {
         definitionsVersion: { [self] in
           try await client.catchUp()
           return definitionsVersion.value(in: client.image)
+        },
+        image: { [client] in
+          try await client.catchUp()
+          return client.image
         }))
     running[name] = control
     LoopActor.start { [self] in

@@ -13,8 +13,10 @@ struct ImportedTable: Sendable, Equatable {
     var characterSet = ""
     /// MySQL's: a foreign key with an action refers to it. The binlog lacks what such actions change.
     var cascades = false
-    /// PostgreSQL's: a float, or a domain of one. Proofs count its -0 as 0.
+    /// PostgreSQL's: a float, or a domain of one.
     var isFloat = false
+    /// The cluster's column is a float from before feature level 24, so -0 counts as 0.
+    var dropsNegativeZero = false
   }
 
   var schema: String

@@ -26,7 +26,7 @@ struct ReturnedTables {
     let place = tables.firstIndex(where: isNamed)
     var found = place.map { tables[$0] }
     if isAltered || found?.stored.map(\.name) != relation.columns.map(\.name) {
-      found = try source.tables(run.plan).first(where: isNamed)
+      found = try run.control.copiedTables(of: source).first(where: isNamed)
     }
     guard let present = found else {
       if try columnsInCluster(relation).isEmpty { return nil }

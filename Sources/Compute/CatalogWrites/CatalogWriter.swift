@@ -62,6 +62,7 @@ package final class CatalogWriter {
     // It could not be confirmed otherwise.
     try await session.awaitRetirements()
     let events: [Event]
+    let before = session.image
     if definesInBlock, let transaction = session.transaction, commands.allSatisfy(\.isDefinition) {
       try await lockTables(for: current, .queued)
       let definitions = transaction.definitions ?? BlockDefinitions(id: session.services.coordinator.beginDefinitions())
@@ -95,6 +96,13 @@ package final class CatalogWriter {
     session.transaction?.definitionCount += 1
     for case .indexCreated(let index) in events where index.isUnique && session.image.isFormerKey(index) {
       warnOfNumericRanges(in: index)
+    }
+    for event in events where before.featureLevel >= FeatureLevel.exactValues {
+      switch event {
+      case .tableCreated(let table), .tableAltered(let table, _):
+        warnOfLostBlanks(in: table, was: before.tables[table.id])
+      default: break
+      }
     }
     return events
   }
@@ -134,6 +142,20 @@ package final class CatalogWriter {
         .warning(
           .warning, "unique key \"\(index.name)\" treats ranges such as [1.0,2) and [1.00,2) as different",
           detail: "So do foreign keys that refer to it. Write all bounds with the same number of decimal places."))
+    }
+  }
+
+  /// A new column must store values as the other columns of its type, or of its parent table, do.
+  private func warnOfLostBlanks(in table: TableDefinition, was old: TableDefinition?) {
+    for (place, column) in table.columns.enumerated() where !table.isEntryTable {
+      guard session.image.described(column.type).hasPart(where: { $0.oid == SQLType.bpchar.oid && $0.modifier == -1 })
+      else { continue }
+      let known = old?.column(ofAttribute: table.attributeNumber(ofColumn: place + 1))
+      guard known.flatMap({ old?.columns[$0 - 1].type.oid }) != column.type.oid else { continue }
+      session.report(
+        .warning(
+          .warning, "column \"\(column.name)\" of table \"\(table.name)\" drops trailing spaces",
+          detail: "Its type has a bpchar from before feature level 24. To keep the spaces, declare that type anew."))
     }
   }
 

@@ -21,7 +21,9 @@ package struct CatalogNames: Sendable {
     context.findTimeZone = { TimeZones.found($0) }
     context.timeZone = context.zone(named: session.timeZone) ?? .utc
     context.setFormats(formats ?? ValueFormats(session.settings))
-    context.findObject = { (type, name) throws(SQLError) in try find(type, name) }
+    context.findObject = { (type, name, isStored) throws(SQLError) in
+      try isStored ? findStored(type, name) : find(type, name)
+    }
     context.nameObject = { type, oid in
       type == DumpComment.type ? image.tables[ObjectID(rawValue: oid)]?.commentedType(image) : name(type, oid)
     }
@@ -69,6 +71,19 @@ package struct CatalogNames: Sendable {
       if let type = names.userType(named: text) { return type.oid }
       return try ConversionContext.noObject(type, text)
     default: return try ConversionContext.noObject(type, text)
+    }
+  }
+
+  /// A stored name lacks its schema if that was in the writer's search path. Outside of the reader's, it must be unique.
+  private func findStored(_ type: SQLType, _ text: String) throws(SQLError) -> UInt32 {
+    do { return try find(type, text) } catch {
+      var (writer, found) = (session, Set<UInt32>())
+      for schema in image.schemas.values where !schema.name.hasPrefix("pg_") {
+        writer.searchPath = [schema.name, "public"]
+        if let oid = try? CatalogNames(image: image, session: writer).find(type, text) { found.insert(oid) }
+      }
+      guard found.count == 1, let oid = found.first else { throw error }
+      return oid
     }
   }
 

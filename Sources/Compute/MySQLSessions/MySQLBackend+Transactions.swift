@@ -322,7 +322,8 @@ extension MySQLBackend {
       return MySQLValue(.integer(number), value.type == .wholeNumber ? .int8 : .unsignedBigint)
     }
     if value.type == .unsignedBigint { return value }
-    if value.type == .latin1Literal || value.type.hasLatin1Bytes, case let text = value.text(),
+    if value.type == .latin1Literal || value.type.hasLatin1Bytes && session.image.hasLatin1Bytes,
+      case let text = value.text(),
       MySQLLatin1.text(MySQLLatin1.bytes(text)) == text
     {
       return .latin1(text)

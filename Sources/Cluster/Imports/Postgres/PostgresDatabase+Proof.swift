@@ -133,7 +133,7 @@ extension PostgresDatabase: Provable {
   }
 
   func scanForComparison(_ table: ImportedTable, each: ([UInt8], () -> [Field]) throws -> Void) throws {
-    let floats = table.stored.enumerated().filter(\.element.isFloat).map(\.offset)
+    let floats = table.stored.enumerated().filter(\.element.dropsNegativeZero).map(\.offset)
     try scan(table) {
       let line = Self.withPlainZeros($0, at: floats)
       try each(line) { Self.fields(ofLine: line) }

@@ -39,7 +39,7 @@ final class PostgresDatabase: Database {
   func condition(forOneOf row: [Field], in table: ImportedTable) -> [UInt8] {
     // Not all types have an equality, and equal values may differ.
     let tests = zip(table.stored, row).map { column, value -> [UInt8] in
-      let cast = column.isFloat ? "" : "::text"
+      let cast = column.dropsNegativeZero ? "" : "::text"
       guard value != nil else { return Array("\(quoted(column.name))\(cast) IS NULL".utf8) }
       return Array("\(quoted(column.name))\(cast) = (".utf8) + literal(value, of: column)
         + "::\(column.type))\(cast)".utf8

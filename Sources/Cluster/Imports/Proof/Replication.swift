@@ -43,7 +43,7 @@ struct InboundReplication: Replication {
 
   init(_ run: ImportRun) throws {
     (self.run, sources, receiver) = (run, try Sources(run.plan, run.sockets), try run.writer())
-    tables = try sources.reader.tables(run.plan)
+    tables = try run.control.copiedTables(of: sources.reader)
   }
 
   func connectReceiver() throws -> any Database { try run.writer() }
@@ -104,7 +104,7 @@ struct OutboundReplication: Replication {
     (sender, cluster) = (
       try run.targetAddress.connect(run.sockets), try PostgresDatabase(run.streamAddress, run.sockets)
     )
-    tables = try receiver.tables(run.plan)
+    tables = try run.control.copiedTables(of: receiver)
     try receiver.becomeWriter()
     try receiver.findTables(tables)
   }

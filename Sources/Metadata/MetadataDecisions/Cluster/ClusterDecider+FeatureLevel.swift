@@ -19,6 +19,7 @@ extension ClusterDecider {
     if decision.image.featureLevel < FeatureLevel.exactValues, level >= FeatureLevel.exactValues {
       // Their stored lexemes have all letters in lower case: see `LetterRules`.
       list(databasesWithASCIILetters, in: "sql.former_searches")
+      if storesLatin1 { decision.emit(.settingChanged(name: "sql.former_latin1", value: "on")) }
       let former = FormerFunctionUsers(decision.image)
       list(Array(former.routines), in: "sql.former_routines")
       list(Array(former.databases), in: "sql.former_text_functions")
@@ -49,6 +50,14 @@ extension ClusterDecider {
 
   private var databasesWithASCIILetters: [ObjectID] {
     decision.image.databases.keys.filter { decision.image.properties(of: $0).characterClasses != nil }
+  }
+
+  /// See `Latin1Bytes`, and `MySQLType.encoded` for the place of the collation.
+  private var storesLatin1: Bool {
+    decision.image.tables.values.flatMap(\.options).contains { name, value in
+      name.hasPrefix(TableDefinition.mysqlOptionPrefix + "column.")
+        && value.split(separator: ",").dropFirst(4).first?.hasPrefix("latin1") == true
+    }
   }
 
   private var storesOIDs: Bool {

@@ -35,7 +35,10 @@ extension TableDecider {
       throw Rejection(.invalidObjectDefinition, "table \"\(parent.name)\" is not partitioned")
     }
     (table.columns, table.declaredPositions) = (parent.columns, parent.declaredPositions)
-    for place in table.columns.indices { table.columns[place].missingValue = nil }
+    for place in table.columns.indices {
+      table.columns[place].missingValue = nil
+      table.columns[place].keepsNegativeZero = decision.image.keepsNegativeZero(parent.columns[place].type)
+    }
     table.checks = parent.checks
     var seen: Set<ExactText> = []
     for column in draft.columns {

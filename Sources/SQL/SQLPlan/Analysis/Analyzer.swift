@@ -13,6 +13,7 @@ final class Analyzer: AnalyzerPart {
   var mysql: MySQLMode?
   /// Within a stored expression of MySQL's dialect, the feature level whose results it keeps; 0 if it is older than level 22.
   var expressionLevel: UInt32?
+  var latin1Uses = Latin1Bytes.Uses()
   var isInOlderExpression: Bool { expressionLevel == 0 }
   var hasRevisedColumns: Bool {
     min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.revisedColumns

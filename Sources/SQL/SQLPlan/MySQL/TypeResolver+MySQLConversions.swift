@@ -157,6 +157,9 @@ extension TypeResolver {
     if let former = folded?.former, former.revised == folded, strong.contains(where: { $0.type.folding == former }) {
       folded = former
     }
+    if folded == .folded, isCompared, RevisedCollations(analyzer: analyzer).followForeignKey(strong) {
+      folded = .general
+    }
     return found.first { !$0.isFolded } ?? folded ?? (strong.isEmpty ? analyzer.available(.general) : nil)
   }
 

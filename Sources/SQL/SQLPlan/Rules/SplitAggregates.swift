@@ -191,7 +191,7 @@ extension FunctionSignature {
 extension SQLType {
   /// False if different values can be equal, as 1.0 and 1.00 are.
   var isEqualOnlyToItself: Bool {
-    equalityCollation == nil && groupingFunction == nil && sqliteColumnType != "REAL"
+    equalityCollation == nil && groupingFunction == nil && sqliteColumnType != "REAL" && !holdsNames
   }
 }
 

@@ -393,7 +393,7 @@ extension SQLWriter {
   /// one has a RIGHT or FULL JOIN, unless that one is a subquery.
   private mutating func operand(_ query: Query, isLeft: Bool) throws(SQLError) -> SQLText {
     // The left operand decides the collation. A recursive one on the right must not be a subquery.
-    let isCollated = isLeft && query.columns.contains { $0.type.equalityCollation != nil }
+    let isCollated = isLeft && query.columns.contains { keyCollation($0.type) != nil }
     if !query.hasTail, !isCollated {
       if case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin) {
         if case .on = select.distinct {} else { return try queryInPlace(query) }
@@ -405,7 +405,7 @@ extension SQLWriter {
 
   private func collatedList(_ columns: [Query.Column]) -> SQLText {
     let list: [SQLText] = columns.enumerated().map { index, column in
-      column.type.equalityCollation == nil ? "c\(index + 1)" : "\(key("c\(index + 1)", column.type)) AS c\(index + 1)"
+      keyCollation(column.type) == nil ? "c\(index + 1)" : "\(key("c\(index + 1)", column.type)) AS c\(index + 1)"
     }
     return list.joined(separator: ", ")
   }

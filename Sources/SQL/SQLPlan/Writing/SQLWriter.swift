@@ -303,10 +303,11 @@ struct SQLWriter {
 
   /// The SQL with the collation or key function that makes SQLite compare values of this type as PostgreSQL does.
   func key(_ text: SQLText, _ type: SQLType) -> SQLText {
-    if place == .compute, type.holdsNames {
-      return "\(text) COLLATE \(trusted: type.namesCollation)"
-    }
-    return type.equalityCollation.map { "\(text) COLLATE \(trusted: $0)" } ?? indexKey(text, type)
+    keyCollation(type).map { "\(text) COLLATE \(trusted: $0)" } ?? indexKey(text, type)
+  }
+
+  func keyCollation(_ type: SQLType) -> String? {
+    place == .compute && type.holdsNames ? type.namesCollation : type.equalityCollation
   }
 
   /// The same for finding groups of equal values.

@@ -26,7 +26,9 @@ package struct ConversionContext: Sendable {
   private final class Lookups: Sendable {
     struct Fields {
       var findTimeZone: @Sendable (String) -> TimeZoneRule? = { _ in nil }
-      var findObject: @Sendable (SQLType, String) throws(SQLError) -> UInt32 = ConversionContext.noObject
+      var findObject: @Sendable (SQLType, String, Bool) throws(SQLError) -> UInt32 = {
+        (type, name, _) throws(SQLError) in try ConversionContext.noObject(type, name)
+      }
       var nameObject: @Sendable (SQLType, UInt32) -> String? = ConversionContext.typeName
       var findType: @Sendable (UInt32) -> SQLType? = { _ in nil }
       var warn: (@Sendable (SQLError) -> Void)?
@@ -56,7 +58,7 @@ package struct ConversionContext: Sendable {
   }
   /// Finds the oid of a name in `regclass` and similar types.
   /// - Throws: 42P01, 42704… if there is none.
-  package var findObject: @Sendable (SQLType, String) throws(SQLError) -> UInt32 {
+  package var findObject: @Sendable (SQLType, String, _ isStored: Bool) throws(SQLError) -> UInt32 {
     get { lookups.fields.findObject }
     set { change { ($0.findObject, $0.hasCatalog) = (newValue, true) } }
   }

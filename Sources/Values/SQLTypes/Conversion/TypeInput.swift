@@ -135,7 +135,7 @@ package enum TypeInput {
     if let number = UInt32(text) { return Int64(number) }
     let object = StoredObject(text: text)
     if let object, context.hasCatalog { return Int64(object.oid) }
-    return Int64(try context.findObject(type, object?.name ?? text))
+    return Int64(try context.findObject(type, object?.name ?? text, context.isStored))
   }
 }
 

@@ -18,7 +18,9 @@ extension ValueOrder {
   {
     let type = type.withoutDomain
     if type.isRegistered {
-      if let oid = try? TypeInput.parse(text, as: type, context: context).integerValue { return String(oid) }
+      if let oid = try? TypeInput.parse(text, as: type, context: context.forElements).integerValue {
+        return String(oid)
+      }
       unknown += text + ","
       return "0"
     }

@@ -79,6 +79,43 @@ SELECT id, hex(l) AS h FROM word WHERE id > 7;
 --> 12 | C3A9
 --> 8 | E9
 --> 9 | 80
+-- An older column's bytes match those of newer texts in latin1.
+CREATE TABLE old_word (id int PRIMARY KEY, l varchar(9) CHARSET latin1 /*!999023 UNREVISED */);
+--> OK
+CREATE TABLE new_word (id int PRIMARY KEY, l varchar(9) CHARSET latin1);
+--> OK
+INSERT INTO old_word VALUES (1, 'é'), (2, 'É');
+--> OK, 2 affected
+INSERT INTO new_word SELECT id, BINARY l FROM old_word;
+--> OK, 2 affected
+SELECT id FROM old_word WHERE BINARY l = BINARY CONVERT('é' USING latin1);
+--> [id int]
+--> 1
+SELECT o.id, n.l FROM old_word o JOIN new_word n ON md5(n.l) = md5(o.l);
+--> [id int | l text]
+--> 1 | é
+--> 2 | É
+SELECT id FROM new_word WHERE BINARY l IN (SELECT BINARY l FROM old_word);
+--> [id int]
+--> 1
+--> 2
+-- A join finds all rows that a foreign key of an older column accepts.
+CREATE TABLE mood (s varchar(9) PRIMARY KEY);
+--> OK
+CREATE TABLE post (id int PRIMARY KEY, s varchar(9) /*!999023 UNREVISED */, FOREIGN KEY (s) REFERENCES mood (s));
+--> OK
+INSERT INTO mood VALUES ('x😀'), ('y');
+--> OK, 2 affected
+INSERT INTO post VALUES (1, 'x😁'), (2, 'Y '), (3, NULL);
+--> OK, 3 affected
+SELECT id FROM post JOIN mood USING (s);
+--> [id int]
+--> 1
+--> 2
+SELECT id FROM post WHERE s IN (SELECT s FROM mood);
+--> [id int]
+--> 1
+--> 2
 -- A UUID may have hyphens between any digits, but no braces.
 CREATE TABLE job (u uuid PRIMARY KEY);
 --> OK

@@ -91,6 +91,12 @@ SELECT id, unnest(tables) FROM list WHERE tables = '{meter,level}';
 --> [id int4 | unnest regclass]
 --> 2 | level
 --> 2 | meter
+SELECT tables FROM choice UNION SELECT '{meter}';
+--> [tables regclass[]]
+--> {meter}
+SELECT tables FROM choice INTERSECT SELECT '{meter}';
+--> [tables regclass[]]
+--> {meter}
 INSERT INTO choice VALUES ('{meter}');
 --> ERROR 23505: duplicate key value violates unique constraint "choice_tables_key"
 INSERT INTO choice VALUES ('{gauge}');

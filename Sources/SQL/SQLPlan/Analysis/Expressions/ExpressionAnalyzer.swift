@@ -10,6 +10,15 @@ struct ExpressionAnalyzer: AnalyzerPart {
 
   /// Resolves an expression in a scope.
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    let uses = analyzer.latin1Uses
+    let value = try analyzeOnce(expression, scope)
+    guard uses != analyzer.latin1Uses, let unified = try latin1.unified(expression, scope, since: uses) else {
+      return value
+    }
+    return unified
+  }
+
+  private func analyzeOnce(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
     if let stored = expression.storedContent { return try analyzer.analyze(stored: stored, scope) }
     if analyzer.modes.isEmpty { return try typing.collated(resolve(expression, scope)) }
