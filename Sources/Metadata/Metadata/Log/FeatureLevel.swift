@@ -87,7 +87,7 @@ package enum FeatureLevel {
   package static let revisedColumns: UInt32 = 24
   /// Loops tell each other about explicit values of AUTO_INCREMENT columns.
   package static let announcedCounters: UInt32 = 24
-  /// MySQL's invisible columns, generated columns that read others, defaults that read columns, rounded doubles in strings,
+  /// MySQL's invisible columns, generated columns that read others, defaults that read columns,
   /// subpartitions, lists of several columns, and ranges of `_ci` texts.
   package static let mysqlTables: UInt32 = 25
   /// The catalog records the whole names that MySQL's dialect has truncated.

@@ -336,7 +336,6 @@ extension TypeResolver {
       source = try stored == .bytea ? latin1.marked(source) : latin1.text(source, as: stored) ?? source
     }
     source = withHiddenDigits(source) ?? source
-    if isRevised, source.kind == .double { source = try analyzer.writes.narrowed(source, for: type) }
     if MySQLValue.Kind(stored).isNumber, !source.isRoutineCall { source = try labelNumber(source) ?? source }
     source = try refusingInvalidDates(source, for: stored)
     var fit = ColumnFit(

@@ -45,14 +45,6 @@ extension WriteAnalyzer {
     return try typing.coerce(fitting, to: column.type, .assignment)
   }
 
-  /// A double loses the digits for which a string column has no room.
-  func narrowed(_ double: TypedExpression, for type: MySQLType) throws(SQLError) -> TypedExpression {
-    guard [.char, .varchar, .binary, .varbinary].contains(type.name), let width = type.maximumLength,
-      min(analyzer.expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlTables
-    else { return double }
-    return try typing.apply("_narrow", [double] + double.type.literals + [.integer(width)], .text)
-  }
-
   func declared(_ index: Int, of seen: MySQLTable) -> MySQLType? {
     guard analyzer.clause == .values else { return seen.declared(index) }
     let types = analyzer.declaredTypes[seen.table.id] ?? seen.table.columns.indices.map(seen.declared)

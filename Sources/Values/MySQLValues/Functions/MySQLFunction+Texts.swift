@@ -125,13 +125,6 @@ extension MySQLFunction {
     // Functions for texts work on bytes as characters below 256.
     MySQLFunction("_characters", "b>t") { a in StoredValue(scalars: a.bytes(0).map { Unicode.Scalar($0) }) },
     MySQLFunction("_bytes", "t>b") { a in .blob(a.text(0).unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }) },
-    // A double as a text of at most this many characters, if rounding achieves that. Since feature level 25.
-    MySQLFunction("_narrow", "vi>t") { a in
-      let (value, width) = (MySQLValue(a[0], a.type(1)), Int(a.integer(3)))
-      guard value.text().utf8.count > width else { return .text(value.text()) }
-      return .text(
-        NarrowDouble.text(value.double(), width: width, precision: value.type == .float4 ? 6 : 17) ?? value.text())
-    },
     MySQLFunction("_latin1_text", "b>t") { a in .text(MySQLLatin1.text(a.bytes(0))) },
     // Bytes as a text. If they are not UTF-8, the second argument chooses between an error and NULL.
     MySQLFunction("_text", "bi>t") { a throws(SQLError) in
