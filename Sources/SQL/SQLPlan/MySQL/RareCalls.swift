@@ -27,20 +27,19 @@ struct RareCalls: AnalyzerPart {
       let path = a[1].operands(of: "_xpath") ?? [a[1]]
       return try typing.mysqlFunction(name, [a[0], path[0]] + Array(a.dropFirst(2) + path.dropFirst()))
     case ("regexp", 2), ("regexp_like", 2), ("regexp_substr", 2), ("regexp_instr", 2), ("regexp_replace", 3):
-      if analyzer.mysqlSettings.regexFlags.isEmpty, isInOlderColumn(name) { return nil }
       let flags = analyzer.mysqlSettings.regexFlags.union(typing.areBinary(a) ? .binary : [])
       return try typing.mysqlFunction("_" + name, a + [.integer(flags.rawValue)])
     case ("json_length", 2) where a[1].kind.isNumber: return nil
     case _ where MySQLFunction.readersOfDuplicateKeys.contains(name):
       let fits = MySQLFunction.named(name, isRevised: true).first?.letters(count: a.count) != nil
-      return fits && !isInOlderColumn(name) ? try typing.mysqlFunction("_all_" + name, a) : nil
+      return fits ? try typing.mysqlFunction("_all_" + name, a) : nil
     case ("like", 3):
       guard let escape = a[2].literal?.textValue, !["", "\\"].contains(escape), a[1].kind == .text,
         a[1].literal?.textValue?.hasSuffix(escape) != false
       else { return nil }
       return try typing.otherCall(name, [a[0], typing.mysqlFunction("_closed_pattern", [a[1], a[2]]), a[2]])
     case ("hex", 1) where a[0].kind == .double || a[0].kind == .decimal && a[0].type != .wholeNumber:
-      return isInOlderColumn(name) ? nil : try typing.mysqlFunction("_hex_of_fraction", a)
+      return try typing.mysqlFunction("_hex_of_fraction", a)
     // Only a text of eight or more parts gives a number from 2^63 on.
     case ("inet_aton", 1): return try typing.apply("_within_unsigned", [typing.mysqlFunction(name, a)], .int8)
     case ("char", 2...) where a[a.count - 1].isNullLiteral && call.arguments.last?.castCollation != nil:
@@ -59,21 +58,6 @@ struct RareCalls: AnalyzerPart {
       guard let named = call.arguments[0].castCollation, named != .standard else { return nil }
       return try texts.answer(name == "charset" ? named.characterSet : named.name, about: a[0])
     default: return RareMySQLFunctions.named(name) == nil ? nil : try typing.mysqlFunction(name, a)
-    }
-  }
-
-  /// Whether a table of the statement stores the function's former results, with which new ones might be compared.
-  private func isInOlderColumn(_ function: String) -> Bool {
-    guard analyzer.expressionLevel == nil else { return false }
-    return analyzer.rangeTable.entries.contains { entry in
-      guard case .table(let table) = entry.source else { return false }
-      return table.columns.lazy.filter(\.isGenerated).compactMap(\.defaultExpression).contains { text in
-        guard text.contains(function + "(") else { return false }
-        guard case .function(let stored)? = try? analyzer.parseExpression(text),
-          case .constant(.integer(let level), _)? = stored.arguments.dropFirst(3).first
-        else { return true }
-        return level < FeatureLevel.rareFunctions
-      }
     }
   }
 }

@@ -2,7 +2,20 @@ import SQLTypes
 
 /// The JSON functions, from feature level 24 on. A document or path that is not valid gives NULL.
 enum DocumentFunctions {
-  static let all: [MySQLFunction] = readers + searches + comparisons + writers + makers + [DocumentTable.function]
+  static let all: [MySQLFunction] = Array(
+    [readers, searches, comparisons, writers, makers, [DocumentTable.function], withDuplicateKeys].joined())
+
+  /// From feature level 25 on, a path finds all members with the same key, and their order does not count.
+  private static let withDuplicateKeys = (readers + searches + comparisons).filter {
+    MySQLFunction.readersOfDuplicateKeys.contains($0.name)
+  }.map { function in
+    MySQLFunction("_all_" + function.name, function.signature, acceptsNull: function.acceptsNull) {
+      a throws(SQLError) in
+      var arguments = a
+      arguments.readsDuplicateKeys = true
+      return try function.body?(arguments) ?? .null
+    }
+  }
 
   /// A function of the value at a path without wildcards, which is the argument at `path` if there is one.
   private static func reading(
