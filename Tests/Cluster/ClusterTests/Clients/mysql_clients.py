@@ -574,7 +574,8 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              searching_partitions, bytewise_columns, timestamps_in_named_zones, orders_in_both_dialects, truncated_names, missing_parent,
+              searching_partitions, bytewise_columns, timestamps_in_named_zones,
+              orders_in_both_dialects, truncated_names, missing_parent,
               ids_across_partitions, ranks_under_row_security, out_parameters, plans_and_status, reflection,
               declarations_in_both_dialects):
     check()
