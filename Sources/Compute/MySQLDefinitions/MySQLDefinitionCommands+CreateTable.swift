@@ -243,10 +243,11 @@ extension MySQLDefinitionCommands {
     let staysUnlimited = column.olderOrder == .unrevised || old?.name == .timestamp && old?.isLimited == false
     type.isLimited = type.name == .timestamp && !staysUnlimited && session.image.featureLevel >= FeatureLevel.mysqlDates
     if type.name == .year, let digits = type.length, digits != 4 {
+      let refusal = SQLError(
+        mysql: 1818, "YEAR(\(digits)) is not supported; column '\(column.name)' can only be a YEAR(4)")
+      guard digits != 2 || backend.variables.mode.isRestoring else { throw refusal }
+      session.report(.warning(refusal.sqlState, refusal.message))
       type.length = nil
-      session.report(
-        .warning(
-          SQLState(rawValue: "M1818"), "YEAR(\(digits)) is not supported, so column '\(column.name)' is a YEAR(4)"))
     }
     return type
   }

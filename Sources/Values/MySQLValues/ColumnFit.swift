@@ -270,15 +270,16 @@ package struct ColumnFit: Sendable {
     }
     var result = try dateRules.converted(source, to: stored, context)
     if type.name == .time, !kind.isNumber, !kind.isTemporal {
-      let text = source.text(context)
-      if MySQLTime.scan(text)?.isTruncated == true { result.isTruncated = true }
-      // Unlike a cast, a column checks the date before a time. Days without a month count as hours.
-      if text.utf8.count >= 12, case .date(let date)? = DateOrTime(source, .time, context, dateRules),
-        date.moment == nil
-      {
+      switch DateOrTime(source, .time, context, .revised) {
+      case nil: break
+      case .time(let time):
+        let scanned = MySQLTime.scan(source.text(context))
+        if let scanned, scanned.isTruncated || scanned.time != time { result.isTruncated = true }
+      case .date(let date):
+        // Unlike a cast, a column checks the date before a time. Days without a month count as hours.
         let days = date.year + date.month == 0 ? Int64(date.day) * MySQLMoment.dayLength : 0
         result.value = StoredValue(date.isPossible ? result.value.integerValue.map { $0 + days } : nil)
-        result.isTruncated = true
+        result.isTruncated = date.isTruncated || date.moment == nil
       }
     }
     guard dateRules.contains(.limited), let instant = result.value.integerValue, instant != .min,

@@ -133,7 +133,7 @@ package struct MySQLType: Sendable, Hashable {
   /// The characters that an integer is shown with.
   package var width: Int? {
     guard let range else { return nil }
-    if let length, name != .year { return length }
+    if let length { return length }
     return name == .bigint
       ? 20
       : name == .mediumint && !isUnsigned
@@ -214,7 +214,10 @@ package struct MySQLType: Sendable, Hashable {
       let flags = parts[3]
     else { return nil }
     let numbers = parts[1...2].map { $0.flatMap { UInt16($0) }.map(Int.init) }
-    self.init(name, length: numbers[0], scale: numbers[1], isUnsigned: flags.contains("u"))
+    // An older `year(2)` has always had four digits.
+    self.init(
+      name, length: name == .year && numbers[0] == 2 ? nil : numbers[0], scale: numbers[1],
+      isUnsigned: flags.contains("u"))
     (isZeroFilled, followsUpdates, isVirtual) = (flags.contains("z"), flags.contains("n"), flags.contains("v"))
     collation = MySQLCollation.all.first { $0.name == parts[4] }
     labels = parts[5...].map { $0 ?? "" }

@@ -90,8 +90,8 @@ struct DateCalls: AnalyzerPart {
     }
     guard temporal.contains(where: { $0.kind != .time }), !areValid, analyzer.hasRevisedDates else { return nil }
     let type = temporal.allSatisfy { $0.kind == .date } ? .date : withFraction(.timestamp, of: a)
-    let values = a.map { $0.relations.isEmpty ? $0.marked(as: "_nonzero") ?? $0 : $0 }
-    let arguments = [.integer(sign), .integer(dateConversions.rules.rawValue)] + type.literals + values
+    let arguments =
+      [.integer(sign), .integer(dateConversions.rules.rawValue)] + type.literals + a.map(dateConversions.unmarked)
     return dateConversions.nonzero(try typing.mysqlFunction("_extreme_date", arguments, as: type))
   }
 

@@ -78,11 +78,16 @@ struct DateConversions: AnalyzerPart {
 
   // MARK: Comparisons
 
-  /// A comparison sees the zero or invalid date that a cast shows as NULL. An expression that may be a group's key stays as it is.
-  func comparand(_ value: TypedExpression, _ missing: MissingDay) throws(SQLError) -> TypedExpression {
+  /// The value with the zero date that a cast shows as NULL. An expression that may be a group's key stays as it is.
+  func unmarked(_ value: TypedExpression) -> TypedExpression {
     guard value.relations.isEmpty || isInCondition else { return value }
-    let date = value.marked(as: "_nonzero") ?? value.marked(as: "_date_text")?.unwrapped ?? value
-    guard case .call(let call) = date, call.signature.name == Self.conversion,
+    return value.marked(as: "_nonzero") ?? value.marked(as: "_date_text")?.unwrapped ?? value
+  }
+
+  /// A comparison also sees the invalid date that a cast shows as NULL.
+  private func comparand(_ value: TypedExpression, _ missing: MissingDay) throws(SQLError) -> TypedExpression {
+    let date = unmarked(value)
+    guard value.relations.isEmpty || isInCondition, case .call(let call) = date, call.signature.name == Self.conversion,
       let rules = call.arguments.last?.literal?.integerValue.map({ DateRules(rawValue: Int($0)) }),
       rules.intersection([.cast, .strict]) == .cast
     else { return date }
@@ -155,15 +160,19 @@ extension Analyzer {
   var hasRevisedDates: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlDates }
 }
 
+extension MySQLMode {
+  /// Whether this is the mode that a dump or an import sets.
+  package var isRestoring: Bool { intersection([.strict, .noAutoValueOnZero]) == .noAutoValueOnZero }
+}
+
 extension ColumnFit {
   /// Takes the rules of feature level 25 for dates and times.
   package mutating func setDateRules(_ mode: MySQLMode) {
     guard MySQLValue.Kind(type.stored).isTemporal else { return }
-    // A dump sets this mode. It may come from a column without limits, and must lose no value.
-    let isRestoring = mode.intersection([.strict, .noAutoValueOnZero]) == .noAutoValueOnZero
+    // A dump may come from a column without limits, and must lose no value.
     dateRules = [
       .revised, mode.contains(.roundsTimes) ? .rounding : [], type.isLimited ? .firstInstant : [],
-      type.isLimited && !isRestoring ? .limited : [],
+      type.isLimited && !mode.isRestoring ? .limited : [],
     ]
   }
 }

@@ -60,7 +60,7 @@ struct MixedComparisons: AnalyzerPart {
       let isValid = value.kind.isTemporal || value.literal == nil && value.type == .unknown
       return try typing.converted(
         isValid
-          ? dateConversions.comparand(value, .momentBefore)
+          ? dateConversions.unmarked(value)
           : dateConversions.compared(value, as: type == .date ? .timestamp : type.base, .momentBefore),
         to: type)
     }

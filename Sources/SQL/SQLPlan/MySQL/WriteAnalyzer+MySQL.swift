@@ -32,8 +32,16 @@ extension WriteAnalyzer {
       return value
     }
     let declared = declared(index, of: seen)
-    if case .column = value, let declared, declared == typing.declaredType(of: value), value.type == stored {
-      return value
+    if case .column(let relation, let place, _) = value, let declared, declared == typing.declaredType(of: value),
+      value.type == stored
+    {
+      // A row keeps its zero date, but no copy is made of it.
+      guard mode.contains([.strict, .noZeroDate]), [.date, .moment].contains(value.kind) else { return value }
+      if analyzer.clause == .updateSource, place == index,
+        case .table(let source) = analyzer.rangeTable[relation].source, source.id == seen.table.id
+      {
+        return value
+      }
     }
     let type = declared ?? seen.type(index)
     let hasTwin =
