@@ -76,9 +76,11 @@ struct DateCalls: AnalyzerPart {
       throw SQLError(mysql: 1426, "The precision of '\(name)' is a number from 0 to 6")
     }
     let now = try typing.builtIn(name == "sysdate" ? "clock_timestamp" : "statement_timestamp")
-    return try typing.converted(
+    let value = try typing.converted(
       name.hasPrefix("utc_") ? typing.retyped(now, .timestamp) : now,
       to: type == .date ? type : type.with(modifier: Int32(digits)))
+    // It stays an instant for `timestamp` columns, but clients and CREATE TABLE … SELECT see a `datetime`.
+    return typing.declaring(value, as: type == .timestamptz ? MySQLType(.datetime, length: Int(digits)) : nil)
   }
 
   /// GREATEST or LEAST of dates and of other values that may be no valid dates; nil for other arguments.

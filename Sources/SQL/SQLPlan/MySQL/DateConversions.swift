@@ -116,7 +116,8 @@ struct DateConversions: AnalyzerPart {
   /// Whether this is a `timestamp` column from before feature level 25, or one of PostgreSQL's dialect.
   private func storesLastInstants(_ value: TypedExpression) -> Bool {
     guard value.type.base == .timestamptz, case .column(let relation, _, _) = value else { return false }
-    return typing.declaredType(of: value).map { !$0.isLimited } ?? (analyzer.query(ofRelation: relation) == nil)
+    return typing.declaredType(of: value).map { $0.name == .timestamp && !$0.isLimited }
+      ?? (analyzer.query(ofRelation: relation) == nil)
   }
 
   /// A value as the date or time that it is compared with.
