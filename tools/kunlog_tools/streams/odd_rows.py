@@ -125,6 +125,7 @@ def postgresql(site: Site) -> None:
         CREATE TABLE h0 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 0);
         CREATE TABLE h1 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 1);
         CREATE TABLE g (twice int GENERATED ALWAYS AS (f(id)) STORED, id int PRIMARY KEY, zero real);
+        CREATE TABLE zeros (z real); INSERT INTO zeros VALUES (0), ('-0');
         INSERT INTO g (id, zero) VALUES (0, 0), (5, '-0');""" + factor.format(3))
     expect_finding(site, url, "(id)=(5) has -0")
     expect_failure("(id)=(5) differs (only in a generated column", lambda: site.start_import(url, "--keep-source"))
@@ -136,8 +137,9 @@ def postgresql(site: Site) -> None:
 
     def is_equal() -> bool:
         return postgresql_imports.rows(source, names) == postgresql_imports.rows(target, names)
-    source.psql(inserts + "TRUNCATE h0;" + inserts)
+    source.psql("DELETE FROM zeros WHERE z::text = '-0';" + inserts + "TRUNCATE h0;" + inserts)
     wait_until("the cluster has the rows", is_equal)
+    expect("the zero that is left", target.psql("SELECT z FROM zeros"), "0")
     with psycopg.connect(url, password="abc") as late:
         late.execute('LOCK "T" IN ROW EXCLUSIVE MODE')
         unlogged = """

@@ -80,8 +80,12 @@ struct Latin1Bytes: AnalyzerPart {
     {
       return hasBytes(select.targets[index], of: isText)
     }
-    guard case .call(let call) = value, let source = call.arguments.first else { return false }
-    return isText(source) || hasBytes(source, of: isText)
+    if case .subquery(let subquery) = value, case .select(let select) = subquery.query.body {
+      return hasBytes(select.targets[0], of: isText)
+    }
+    guard case .call(let call) = value else { return false }
+    if ["_convert", "_fit"].contains(call.signature.name), call.arguments.contains(where: isText) { return true }
+    return call.signature.implementation == .inline("$1") && hasBytes(call.arguments[0], of: isText)
   }
 }
 
