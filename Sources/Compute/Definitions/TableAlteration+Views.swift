@@ -30,7 +30,7 @@ extension TableAlteration {
     else { return }
     let isMaterialized = before.materializedViews[view.id] != nil
     // Only these columns get into the text, so the others can still be dropped.
-    let names = table.declaredOrder.compactMap { place -> (old: String, new: String)? in
+    let names = MySQLTable.order(of: table, in: view, before).compactMap { place -> (old: String, new: String)? in
       let attribute = table.attributeNumber(ofColumn: place + 1)
       guard meaning.needs(attribute, of: table.id), let position = new.column(ofAttribute: attribute) else {
         return nil
@@ -52,11 +52,17 @@ extension TableAlteration {
   }
 
   private func blocked(by view: String, _ table: TableDefinition) -> SQLError {
-    if droppedColumns.isEmpty, retypedColumns.isEmpty, let key = before.rowKey(of: table.id) {
+    if droppedColumns.isEmpty, retypedColumns.isEmpty, let key = before.rowKey(of: table.id),
+      after.indexes[key.id] == nil
+    {
       let subject = "constraint \(key.name) on table \(table.name)"
       return SQLError(
         .dependentObjectsStillExist, "cannot drop \(subject) because other objects depend on it",
         detail: "\(view) depends on \(subject)", hint: "Use DROP ... CASCADE to drop the dependent objects too.")
+    }
+    if droppedColumns.isEmpty, retypedColumns.isEmpty {
+      return SQLError(
+        .featureNotSupported, "this change would alter the columns of \(view)", hint: "List its columns in place of *.")
     }
     guard let column = droppedColumns.first else {
       return SQLError(

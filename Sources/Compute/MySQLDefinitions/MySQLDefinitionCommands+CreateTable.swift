@@ -202,8 +202,9 @@ extension MySQLDefinitionCommands {
     column.comment = session.image.comment(
       on: source.table.id, .column(source.table.attributeNumber(ofColumn: source.index + 1)))
     let planner = session.state.planner()
-    if let text = original.sequenceID == nil
-      ? planner.mysqlDefault(original, declared, session.conversionContext)?.sql : "0"
+    if !planner.hasRowDefault(original),
+      let text = original.sequenceID == nil
+        ? planner.mysqlDefault(original, declared, session.conversionContext)?.sql : "0"
     {
       // A PostgreSQL client may have set a default that this dialect cannot read.
       column.defaultValue = try? MySQLDefinition.Written(copying: text)

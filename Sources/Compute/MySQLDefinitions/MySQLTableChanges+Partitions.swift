@@ -104,7 +104,11 @@ extension MySQLTableChanges {
   }
 
   private func create(_ partition: CreateTableStatement) async throws(SQLError) {
-    try await definitions.run(.createTable(partition))
+    do { try await definitions.run(.createTable(partition)) } catch {
+      // Its bound overlaps another, or is empty.
+      guard error.sqlState == .invalidObjectDefinition, partition.partitionBy == nil else { throw error }
+      throw SQLError(mysql: table.partitioning?.strategy == .list ? 1495 : 1493, error.message)
+    }
     // This dialect cannot set it, and a published partition without a key would refuse updates.
     guard session.image.properties(of: table.id).replicaIdentity == .full else { return }
     let properties = session.image.properties(of: try session.catalog.table(partition.name).id)

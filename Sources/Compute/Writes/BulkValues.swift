@@ -36,7 +36,7 @@ package final class BulkValues {
     var then = blocks
     then.take(count)
     guard let sequence, sequence.increment == 1, sequence.minimum > 0,
-      sequence.lastReserved ?? sequence.resumesAt < sequence.maximum - then.unused - Int64(count)
+      sequence.lastReserved ?? sequence.resumesAt - 1 <= sequence.maximum - then.unused - Int64(count)
     else { return 0 }
     return then.unused
   }

@@ -1,3 +1,4 @@
+import MySQLParser
 import Metadata
 import MySQLValues
 import SQLTypes
@@ -105,6 +106,11 @@ package struct MySQLTable {
     if let ownOrder { return ownOrder }
     let listed = columns(in: Self.orderOption)
     return listed + table.columns.indices.filter { !listed.contains($0) }
+  }
+
+  /// The order that a view's dialect gives to the columns.
+  package static func order(of table: TableDefinition, in view: ViewDefinition, _ image: Image) -> [Int] {
+    MySQLParser.isView(view.query) ? MySQLTable(table, image).order : table.declaredOrder
   }
 
   /// The indexes of the columns that `*` and INSERT omit.

@@ -20,6 +20,17 @@ struct WriteTarget {
   /// For each level: its place in `PlanDependencies.access`, and its attribute for each column of the table.
   var access: [(place: Int, attributes: [Int: Int])]
 
+  /// The columns as `*` lists them in a view of this dialect.
+  fileprivate func columns(in mode: MySQLMode?, _ image: Image) -> [Scope.Column] {
+    let seen = MySQLTable(named, image)
+    let (order, invisible) = mode == nil ? (named.declaredOrder, []) : (seen.order, seen.invisibleColumns)
+    return order.map { index in
+      var column = columns[index]
+      column.isInvisible = invisible.contains(index)
+      return column
+    }
+  }
+
   func item(_ alias: String?) -> Scope.Item {
     let declared = named.inDeclaredOrder(columns)
     return Scope.Item(
@@ -172,13 +183,13 @@ extension WriteAnalyzer {
     defer { analyzer.viewOwner = outer }
     try refuseHeirs(of: name, event, in: "a write through a view")
     var target = try writeTarget(name, event)
-    (target.columns, target.named.declaredPositions) = (target.item(nil).columns, [])
+    (target.columns, target.named.declaredPositions) = (target.columns(in: select.mysql, planner.image), [])
     for targets in layers {
       target.columns = try targets.map { (item) throws(SQLError) in
         guard case .column(let name, false, _) = item.expression, own?.columnNames.isEmpty != false,
           var column = target.columns.first(where: { [$0.name] == name })
         else { throw refusal }
-        column.name = item.alias ?? column.name
+        (column.name, column.isInvisible) = (item.alias ?? column.name, false)
         return column
       }
     }

@@ -51,6 +51,12 @@ DELETE FROM hidden WHERE id = 1 RETURNING *;
 --> 2 | 7
 ALTER TABLE hidden ADD e int NOT NULL INVISIBLE;
 --> ERROR 4108 HY000: Invisible column `e` must have a default value
+CREATE VIEW later AS SELECT * FROM hidden;
+INSERT INTO later VALUES (30, 20);
+UPDATE later SET c = 31 WHERE b = 20;
+ALTER TABLE hidden ADD f int;
+UPDATE shown SET a = 10 WHERE c = 31;
+SELECT id, a, b, c FROM hidden;
 CREATE TABLE blind (a int INVISIBLE);
 --> ERROR 1113 42000: A table must have at least 1 column
 
@@ -104,6 +110,9 @@ SELECT *, DEFAULT(b) AS standard FROM derived;
 --> 2 | 10 | 30 | 30! | 20 | 30 | 30
 --> 3 | 2 | 7 | 7! | 50 | 6 | 52
 --> 5 | 6 | 11 | 11! | 5 | 18 | 11
+CREATE TABLE copied SELECT b FROM derived;
+CREATE VIEW bases AS SELECT base FROM derived;
+SELECT DEFAULT(base) AS standard FROM bases LIMIT 1;
 CREATE TABLE circle (a int DEFAULT (b), b int DEFAULT (a));
 --> ERROR 4029 01000: Expression for field `a` is referring to uninitialized field `b`
 

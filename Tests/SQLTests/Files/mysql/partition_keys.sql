@@ -17,6 +17,7 @@ SELECT * FROM office WHERE floor > 4 OR floor IS NULL;
 --> [floor int | city text]
 --> 5 | NULL
 --> NULL | Oslo
+ALTER TABLE office ADD PARTITION (PARTITION again VALUES IN ((1, 'oslo')));
 ALTER TABLE office ADD PARTITION (PARTITION rest DEFAULT);
 --> OK
 UPDATE office SET floor = 2 WHERE city = 'Rome';
