@@ -72,6 +72,12 @@ package struct DefinitionReader {
     guard analyzer.dependencies.called.isEmpty else { return nil }
     // A dump has plain UUIDs, so only MySQL's own text keeps their order.
     if typed.ordersMySQLUUIDs, StoredExpression(text, parse: parse).isMySQL { return nil }
+    // Only in MySQL's dialect can a default read columns, or a generated column read another.
+    for column in table.columns where column.defaultExpression == text && text.hasPrefix("mysql.expression(") {
+      if columns(of: text, table).contains(where: { !column.isGenerated || table.columns[$0 - 1].isGenerated }) {
+        return nil
+      }
+    }
     for (showsAllCasts, quotesNumbers) in [(false, false), (true, false), (true, true)] {
       var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: false)
       (writer.showsAllCasts, writer.quotesNumbers) = (showsAllCasts, quotesNumbers)

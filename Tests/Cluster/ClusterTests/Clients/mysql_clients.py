@@ -449,7 +449,7 @@ def declarations_in_both_dialects() -> None:
     my, pg = connect(), psycopg.connect(url, autocommit=True)
     ask(my, """CREATE TABLE graded (id int AUTO_INCREMENT PRIMARY KEY, gone int, grade enum('z*/', 'a%') DEFAULT 'a%',
                n bigint unsigned, twice int INVISIBLE DEFAULT (grade * 2)) PARTITION BY HASH (id) PARTITIONS 2""")
-    ask(my, "ALTER TABLE graded DROP gone")
+    ask(my, "ALTER TABLE graded DROP gone, ADD again int INVISIBLE DEFAULT (twice + 1)")
     ask(pg, "INSERT INTO graded (id, n) VALUES (1, 0)")
     with pg.cursor().copy("COPY graded (id, grade, n) FROM STDIN") as copy:
         copy.write_row((5, "z*/", 2**64 - 1))
