@@ -72,12 +72,13 @@ package struct ColumnFit: Sendable {
   package static func replacesNull(_ flags: Int64) -> Bool { flags & Replacement.invalidOrNull.rawValue != 0 }
 
   init(_ a: MySQLArguments, from first: Int) {
-    func optional(_ place: Int) -> Int? { (0...1 << 24).contains(a.small(place)) ? a.small(place) : nil }
+    let name = MySQLType.Name(rawValue: a.text(first)) ?? .longtext
+    func optional(_ place: Int) -> Int? { name.validLength(a.small(place)) }
     let labelled = a.text(first + 7).isEmpty ? nil : MySQLType(encoded: a.text(first + 7))
     type =
       labelled
       ?? MySQLType(
-        MySQLType.Name(rawValue: a.text(first)) ?? .longtext, length: optional(first + 1), scale: optional(first + 2),
+        name, length: optional(first + 1), scale: optional(first + 2),
         isUnsigned: (1...2).contains(a.integer(first + 3)))
     (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) == 1, a.integer(first + 6) & 1 != 0)
     replaces = Replacement(rawValue: a.integer(first + 6) & 6) ?? .nothing

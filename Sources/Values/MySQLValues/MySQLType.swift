@@ -213,7 +213,7 @@ package struct MySQLType: Sendable, Hashable {
     guard let parts = try? ArrayText.parse(encoded).texts, parts.count >= 5, let name = parts[0].flatMap(Name.init),
       let flags = parts[3]
     else { return nil }
-    let numbers = parts[1...2].map { $0.flatMap { UInt16($0) }.map(Int.init) }
+    let numbers = parts[1...2].map { $0.flatMap { Int($0) }.flatMap(name.validLength) }
     // An older `year(2)` has always had four digits.
     self.init(
       name, length: name == .year && numbers[0] == 2 ? nil : numbers[0], scale: numbers[1],
@@ -237,4 +237,11 @@ extension SQLType {
   package static let hexadecimalString = SQLType.bytea.with(modifier: 2)
   /// `_binary 'A'` or a BLOB parameter: bytes that are a text where they meet a text column.
   package static let binaryLiteral = SQLType.bytea.with(modifier: 1)
+}
+
+extension MySQLType.Name {
+  /// A length or scale that was read from a text or an argument; nil if the type cannot have it. Only a cast has a long string.
+  func validLength(_ number: Int) -> Int? {
+    (0...(self == .varchar || self == .binary || self == .varbinary ? 1 << 24 : 65_535)).contains(number) ? number : nil
+  }
 }

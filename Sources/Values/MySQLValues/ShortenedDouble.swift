@@ -15,16 +15,19 @@ struct ShortenedDouble {
     let fitsWithExponent = digits.count + min(1, digits.count - 1) <= mantissaRoom
     let fixedLength = digits.count > exponent + 1 ? digits.count + 1 - min(0, exponent) : exponent + 1
     let showsOnlyZeros = room <= 1 - exponent && mantissaRoom > 0
-    if (-3..<max(0, room)).contains(exponent), fixedLength <= room || !fitsWithExponent, !showsOnlyZeros {
+    if (-3..<min(15, max(0, room))).contains(exponent), fixedLength <= room || !fitsWithExponent, !showsOnlyZeros {
       var fixed = MySQLValue.text(abs(value), scale: max(0, room - max(0, exponent) - 2))
       while fixed.contains("."), fixed.last == "0" || fixed.last == "." { fixed.removeLast() }
-      (text, isCut) = (fixed == "0" ? fixed : sign + fixed, fixed == "0" && room < 2)
-      return
+      // Rounding can add a digit.
+      if fixed.count <= max(1, room) {
+        (text, isCut) = (fixed == "0" ? fixed : sign + fixed, fixed == "0" && room < 2)
+        return
+      }
     }
     let count = max(1, mantissaRoom - 1)
     let (kept, power) = fitsWithExponent ? (digits, exponent) : Self.rounded(abs(value), toDigits: count)
     text = "\(sign)\(kept.prefix(1))\(kept.count > 1 ? "." : "")\(kept.dropFirst())e\(power)"
-    isCut = !fitsWithExponent && mantissaRoom < 2
+    isCut = !fitsWithExponent && mantissaRoom < 2 && power != room
   }
 
   /// The significant digits, and the power of ten of the first.

@@ -52,7 +52,8 @@ struct DynamicColumnCalls: AnalyzerPart {
       case .date, .time, .datetime: type.stored
       case .string, .record: type.stored == .bytea ? .bytea : .text
       }
-    let arguments = [record, name] + read.literals + [.integer(dateConversions.rules.rawValue)]
+    let options = [dateConversions.rules.rawValue, analyzer.mysql?.contains(.allowInvalidDates) == true ? 1 : 0]
+    let arguments = [record, name] + read.literals + options.map(TypedExpression.integer)
     return try typing.mysqlCast(typing.mysqlFunction("_column_get", arguments, as: read), to: type)
   }
 
@@ -73,10 +74,16 @@ struct DynamicColumnCalls: AnalyzerPart {
       if value.kind != .bytes {
         value = try typing.converted(value, to: value.type == .latin1Literal ? value.type : .text)
       }
-      let own = try names.collation(of: value)
+      var own = try names.collation(of: value)
+      if own == .standard, value.relations.isEmpty, !value.hasSubquery, !value.hasExplicitCollation,
+        names.connection.characterSet != "ascii"
+      {
+        own = names.connection
+      }
       collation = type.map { $0.isText ? $0.collation ?? names.connection : .binary } ?? own
       if own.characterSet == "latin1" { value = typing.retyped(value, .latin1Literal) }
-    case .date, .time, .datetime, .record: break
+    case .date, .datetime: value = try typing.refusingInvalidDates(typing.resolveUnknown(value), for: .timestamp)
+    case .time, .record: break
     }
     let options = [Int(kind.rawValue), collation.number, dateConversions.rules.rawValue].map(TypedExpression.integer)
     return try typing.mysqlFunction("_column_value", [value] + options)

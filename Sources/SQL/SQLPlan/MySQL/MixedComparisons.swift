@@ -35,6 +35,13 @@ struct MixedComparisons: AnalyzerPart {
       return try dateConversions.compared(
         value, as: low.kind == .time || high.kind == .time ? .time : .timestamp, .momentBefore)
     }
+    // COLLATE at one bound also applies to the other.
+    if analyzer.mysql != nil, low.hasExplicitCollation != high.hasExplicitCollation, analyzer.hasRareCalls,
+      [value, low, high].allSatisfy({ $0.kind == .text }), let order = try typing.mysqlCollation([value, low, high]),
+      order != value.type.collation
+    {
+      return .collate(try typing.converted(value, to: .text), order)
+    }
     guard analyzer.mysql != nil, value.kind == .text, analyzer.hasRevisedCalls,
       low.kind.isNumber && high.kind == .text || low.kind == .text && high.kind.isNumber
     else { return value }

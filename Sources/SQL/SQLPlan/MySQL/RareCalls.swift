@@ -40,8 +40,6 @@ struct RareCalls: AnalyzerPart {
       return try typing.otherCall(name, [a[0], typing.mysqlFunction("_closed_pattern", [a[1], a[2]]), a[2]])
     case ("hex", 1) where a[0].kind == .double || a[0].kind == .decimal && a[0].type != .wholeNumber:
       return try typing.mysqlFunction("_hex_of_fraction", a)
-    // Only a text of eight or more parts gives a number from 2^63 on.
-    case ("inet_aton", 1): return try typing.apply("_within_unsigned", [typing.mysqlFunction(name, a)], .int8)
     case ("char", 2...) where a[a.count - 1].isNullLiteral && call.arguments.last?.castCollation != nil:
       let isStrict = analyzer.mysql?.contains(.strict) == true
       let bytes = try typing.mysqlFunction(name, a)

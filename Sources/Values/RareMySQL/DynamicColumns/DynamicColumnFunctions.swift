@@ -17,9 +17,15 @@ enum DynamicColumnFunctions {
     },
     MySQLFunction("_column_create", "bi*tb>b", acceptsNull: true) { a throws(SQLError) in try updated(a, isNew: true) },
     MySQLFunction("_column_add", "bi*tb>b", acceptsNull: true) { a throws(SQLError) in try updated(a, isNew: false) },
-    // A record, a name, the oid and modifier of the result, and `DateRules`.
-    MySQLFunction("_column_get", "bviii>t") { a throws(SQLError) in
+    // A record, a name, the oid and modifier of the result, `DateRules`, and whether `sql_mode` has ALLOW_INVALID_DATES.
+    MySQLFunction("_column_get", "bviii|i>t") { a throws(SQLError) in
       guard let name = name(a), let value = try DynamicRecord(a.bytes(0)).value(named: name) else { return .null }
+      if a.integer(7) != 0, [.date, .timestamp].contains(a.type(4).base), value.kind != .time,
+        let text = try value.text()
+      {
+        _ = try MySQLFunction.call(
+          "_existing_date", [.text(text), .integer(Int64(SQLType.text.oid)), .integer(-1)], a.context)
+      }
       return try converted(value, to: a.type(4), rules: a[6], a.context)
     },
     MySQLFunction("column_exists", "bv>i") { a throws(SQLError) in

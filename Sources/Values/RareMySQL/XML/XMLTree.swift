@@ -17,7 +17,7 @@ struct XMLTree {
     var end = 0
   }
 
-  private static let maximumDepth = 255
+  private static let maximumDepth = 254
   private static let maximumNodes = 1 << 20
 
   /// In the order of the text. The first is the root, which has no name.

@@ -18,6 +18,16 @@ indirect enum XPath {
 
   static let comparisons = ["=", "!=", "<=", "<", ">=", ">"]
 
+  /// MariaDB's functions take `.` for a string of bytes.
+  var isBinary: Bool {
+    switch self {
+    case .context: true
+    case .call("substring", let arguments): arguments[0].isBinary
+    case .call("concat", let arguments): arguments.contains(where: \.isBinary)
+    default: false
+    }
+  }
+
   var isNodeSet: Bool {
     switch self {
     case .root, .context, .step, .filter, .union: true

@@ -113,7 +113,8 @@ struct XPathSearch {
     let sides = try [left, right].map { side throws(SQLError) in
       try side.isNodeSet ? texts(side, context).map(XPathValue.text) : [value(side, context)]
     }
-    let results = sides[0].flatMap { first in sides[1].map { first.compared(symbol, with: $0, collation) } }
+    let order = [left, right].contains { $0.isBinary && !$0.isNodeSet } ? .binary : collation
+    let results = sides[0].flatMap { first in sides[1].map { first.compared(symbol, with: $0, order) } }
     return left.isNodeSet || right.isNodeSet ? .boolean(results.contains { $0.integer == 1 }) : results[0]
   }
 
@@ -136,13 +137,16 @@ struct XPathSearch {
     switch name {
     case _ where a.contains(where: \.isNull): return .null
     case "concat": return .text(a[0].text + a[1].text)
-    case "string-length": return .integer(Int64(a[0].text.unicodeScalars.count))
+    case "string-length":
+      return .integer(Int64(arguments[0].isBinary ? a[0].text.utf8.count : a[0].text.unicodeScalars.count))
     case "contains":
-      let texts = collation.alike(a.map(\.text))
+      let texts = (arguments.contains(where: \.isBinary) ? .binary : collation).alike(a.map(\.text))
       return .boolean(TextFunctions.position(of: texts[1], in: texts[0]) > 0)
     case "substring":
-      let values = [StoredValue.text(a[0].text)] + a.dropFirst().map { .integer($0.integer) }
-      return .text(try MySQLFunction.call(name, values, .standard).textValue ?? "")
+      let whole = arguments[0].isBinary ? MySQLLatin1.text(a[0].text.utf8) : a[0].text
+      let values = [StoredValue.text(whole)] + a.dropFirst().map { .integer($0.integer) }
+      let part = try MySQLFunction.call(name, values, .standard).textValue ?? ""
+      return .text(arguments[0].isBinary ? String(decoding: MySQLLatin1.bytes(part), as: UTF8.self) : part)
     default:
       if case .integer = a[0] { return a[0] }
       return .double(
