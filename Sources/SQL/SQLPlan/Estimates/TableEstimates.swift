@@ -100,6 +100,7 @@ final class TableEstimates {
 
   private func share(_ condition: TypedExpression) -> Double {
     if let (column, values) = fixedColumn(condition) { return min(1, Double(values) / distinctValues(column)) }
+    if condition.relations.isEmpty { return 1 }
     switch condition {
     case .and(let items): return share(items)
     case .or(let items): return 1 - items.map { 1 - share($0) }.reduce(1, *)

@@ -23,13 +23,14 @@ struct FirstGroupingSet {
     }
   }
 
-  /// A condition such as `HAVING key IS NULL` may leave few rows of the first set, and many of the next. If the sets group one split
-  /// table, shards compute each one anyway. Each then gets a relation of its own, with its own conditions and pages.
+  /// A condition such as `HAVING key IS NULL` may leave few rows of the first set, and many of the next.
+  /// Each set then gets relations of its own, with their own conditions and pages.
   static func separatingSets(of query: Query, _ rewriter: Rewriter) {
-    guard query.limit != nil, query.orderBy.isEmpty, case .select(let select) = query.body, select.condition != nil,
+    guard query.limit != nil, query.orderBy.isEmpty, case .select(let select) = query.body,
+      let condition = select.condition,
       let id = query.ownRelations.first, rewriter.rangeTable[id].name == GroupingSets.name,
       case .subquery(let sets) = rewriter.rangeTable[id].source, rewriter.readsPieces(sets),
-      QueryParts(of: sets, rewriter.rangeTable).tables.count == 1, rewriter.rangeTable.canCopy(sets)
+      testsKeys(condition, of: sets, id), rewriter.rangeTable.canCopy(sets)
     else { return }
     var rangeTable = rewriter.rangeTable
     func separate(_ part: Query) -> Query {
@@ -40,6 +41,12 @@ struct FirstGroupingSet {
     if rangeTable.entries.count - rewriter.rangeTable.entries.count <= maximumCopies {
       rewriter.rangeTable = rangeTable
     }
+  }
+
+  private static func testsKeys(_ condition: TypedExpression, of sets: Query, _ id: Int) -> Bool {
+    if case .setOperation(_, _, let left, _) = sets.body { return testsKeys(condition, of: left, id) }
+    guard case .select(let set) = sets.body else { return false }
+    return condition.conjuncts.contains { $0.isPushable && !$0.substituting(id, set.targets).hasAggregate }
   }
 
   /// The union of grouping sets that the query reads, and its first set. nil unless that set can have pages.

@@ -119,6 +119,10 @@ struct PredicateCollector {
       }
     }
     guard named.count == 1, let id = named.first, relations.contains(id), conjunct.isPushable else { return }
+    push(conjunct, on: id, depth: depth)
+  }
+
+  private mutating func push(_ conjunct: TypedExpression, on id: Int, depth: Int) {
     switch rangeTable[id].source {
     case .table, .virtual:
       // A view's own conditions come first: an outer one, such as a cast, may fail on the rows that they exclude.
@@ -185,6 +189,19 @@ struct PredicateCollector {
     let mayMerge = columns.allSatisfy { $0 < query.columns.count && query.columns[$0].type.isEqualOnlyToItself }
     switch query.body {
     case .select(let select):
+      // A test of constants, such as the tag of a union's branch, keeps all rows or none.
+      if columns.allSatisfy({
+        $0 < select.targets.count && select.targets[$0].planParameter != nil
+          && select.targets[$0].type == rangeTable[id].columns[$0].type
+      }),
+        Self.cannotFail(conjunct), shared.isDisjoint(with: query.ownRelations)
+      {
+        for own in select.from.filterable.sorted() {
+          if case .virtual = rangeTable[own].source { continue }
+          push(conjunct.substituting(id, select.targets), on: own, depth: depth)
+        }
+        return
+      }
       var keys = select.isGrouped ? select.groupBy : select.targets
       if case .on(let distinct) = select.distinct { keys = keys.filter(distinct.contains) }
       if select.hasWindows {

@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// Leaves out the branches of a UNION ALL whose constants fail a condition on it, such as the grouping sets that HAVING excludes.
+/// Leaves out the branches of a UNION ALL whose NULL columns fail a condition on it, such as the grouping sets that HAVING excludes.
 /// One shard's SQLite skips them by itself, but the compute node would fetch their tables.
 struct DropBranches {
   let rewriter: Rewriter
@@ -32,49 +32,20 @@ struct DropBranches {
       return result
     case .select(let select):
       let tests = condition.conjuncts.filter { $0.relations == [id] && $0.isPushable }
-      // The column's type decides how its constants compare.
-      func filled(_ value: TypedExpression) -> TypedExpression {
-        guard case .column(id, let index, let type) = value else { return value.mapChildren(filled) }
-        return
-          if case .constant(let stored, let own) = select.targets[index].unwrapped,
-          own.sqliteColumnType == type.sqliteColumnType
-        { .constant(stored, type) } else { value }
-      }
-      return tests.map(filled).contains(where: fails) ? nil : union
+      return tests.contains { fails($0.substituting(id, select.targets)) } ? nil : union
     default: return union
     }
   }
 
   /// Whether the condition is false or NULL for all rows.
   private static func fails(_ condition: TypedExpression) -> Bool {
-    let values = condition.children.map {
-      if case .constant(let value, _) = $0.unwrapped { value } else { StoredValue?.none }
-    }
-    switch condition {
-    case .and(let items): return items.contains(where: fails)
-    case .or(let items): return items.allSatisfy(fails)
-    case .isNull(_, let isNegated): return isNegated && values[0] == .null
-    case .inList(let value, let items, isNegated: false): return items.allSatisfy { differ(value, $0) }
-    case .call(let call) where call.signature.isNativeEquality: return differ(call.arguments[0], call.arguments[1])
+    func isNull(_ value: TypedExpression) -> Bool { value.planParameter == .constant(.null) }
+    return switch condition {
+    case .and(let items): items.contains(where: fails)
+    case .or(let items): items.allSatisfy(fails)
+    case .isNull(let value, isNegated: true), .inList(let value, _, _): isNull(value)
     case .call(let call) where call.signature.isNativeComparison:
-      let tests: [String: (Int64, Int64) -> Bool] = ["<>": (!=), "<": (<), "<=": (<=), ">": (>), ">=": (>=)]
-      guard let test = tests[call.signature.name], values.count == 2 else { return false }
-      guard case .integer(let left)? = values[0], case .integer(let right)? = values[1],
-        call.arguments.allSatisfy({ [.int4, .int8].contains($0.type) })
-      else { return values.contains(.null) }
-      return !test(left, right)
-    default: return false
-    }
-  }
-
-  private static func differ(_ left: TypedExpression, _ right: TypedExpression) -> Bool {
-    switch (left.unwrapped, right.unwrapped) {
-    case (.constant(.null, _), _), (_, .constant(.null, _)): true
-    case (.constant(let first, _), .constant(let second, _))
-    where left.type.comparesLike(right.type) && left.type.isMergedAsStored:
-      [(first, second), (second, first)].contains {
-        [MergeKey(SortKey(ascending: left), column: 0)].isOrderedBefore([$0], [$1])
-      }
+      ["=", "<>", "<", "<=", ">", ">="].contains(call.signature.name) && call.arguments.contains(where: isNull)
     default: false
     }
   }

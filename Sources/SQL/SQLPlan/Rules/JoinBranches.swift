@@ -16,6 +16,7 @@ struct JoinBranches {
   static func apply(to root: Query, _ rewriter: Rewriter, keepsOrder: Bool) -> Query {
     let original = rewriter.rangeTable
     let inlines = root.limit != nil && !root.commonTables.isEmpty && rewriter.rules.contains(.mergeSubqueries)
+    var isChanged = false
     var query = inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root
     if rewriter.rangeTable.entries.contains(where: { union(in: $0, rewriter, ofAnyTables: keepsOrder) != nil }) {
       if rewriter.rules.contains(.mergeSubqueries) {
@@ -25,10 +26,14 @@ struct JoinBranches {
         }
       }
       let rule = JoinBranches(rewriter: rewriter, root: query, keepsOrder: keepsOrder)
-      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+      query = rewriter.rewrite(query) { query, _ in
+        let result = rule.apply(to: query) ?? rule.breakingTies(of: query)
+        if result != nil { isChanged = true }
+        return result
+      }
     }
-    guard rewriter.rangeTable.entries.count == original.entries.count else { return query }
-    // No join was copied, so the query stays as it was written.
+    if isChanged { return query }
+    // The query stays as it was written.
     rewriter.rangeTable = original
     return root
   }
@@ -63,13 +68,35 @@ struct JoinBranches {
     return result
   }
 
+  /// A join that is sorted by a table needs no copies. On one shard too, it gets the order that `BreakTies` gives it over pieces.
+  private func breakingTies(of query: Query) -> Query? {
+    guard keepsOrder, query.limit != nil, case .select(let select) = query.body,
+      let key = query.orderBy.first?.expression,
+      case .column(let first, _, _) = key, EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key),
+      case let unions = query.ownRelations.filter({
+        Self.union(in: rewriter.rangeTable[$0], rewriter, ofAnyTables: true) != nil
+      }),
+      !unions.isEmpty, isPlainJoin(query, select),
+      query.ownRelations.allSatisfy({
+        unions.contains($0) || TableEstimates($0, rewriter.rangeTable, rewriter.image)?.rowKey != nil
+      })
+    else { return nil }
+    let ties = TieKeys(rewriter: rewriter, select: select) { _ in select.joinConditions?.inner ?? [] }
+    guard let leading = ties.leading(first, after: query.orderBy) else { return nil }
+    var result = query
+    let others = query.ownRelations.filter { $0 != first }
+    result.orderBy +=
+      leading + others.indices.flatMap { ties.keys(others[$0], unread: others[$0...], after: query.orderBy) }
+    return result
+  }
+
   /// The relation whose branches get the copies. If an unsorted join without WHERE begins with it, `Paging` needs none.
   private func leadingRelation(_ query: Query, _ select: Select) -> Int? {
     let key = query.orderBy.first?.expression
     guard key.map(EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed) != false,
       let first = key?.relations.first ?? query.ownRelations.first
     else { return nil }
-    if keepsOrder, case .table = rewriter.rangeTable[first].source {
+    if keepsOrder, key == nil, case .table = rewriter.rangeTable[first].source {
       return query.ownRelations.first { Self.union(in: rewriter.rangeTable[$0], rewriter, ofAnyTables: true) != nil }
     }
     return key == nil && select.condition == nil ? nil : first
