@@ -15,12 +15,6 @@ struct QueryForms: AnalyzerPart {
     guard let over = call.over else {
       switch (name, a.count) {
       case ("default", 1): return try defaultValue(of: a[0])
-      case ("concat", 2...) where a.dropFirst().contains(where: \.isAssignment):
-        // CONCAT computes no argument after a NULL.
-        let values = try expressions.all(a, scope)
-        let nulls = values.prefix { !$0.isVolatile }.map { TypedExpression.isNull($0, isNegated: false) }
-        let text = try typing.mysqlFunction(name, values)
-        return nulls.isEmpty ? text : typing.unless(.or(nulls), text)
       case ("last_value", 1...):
         // Each test is true, but SQLite has to compute its value.
         let tests = a.dropLast().map {
@@ -141,8 +135,6 @@ extension TypedExpression {
 }
 
 extension Expression {
-  fileprivate var isAssignment: Bool { if case .function(let call) = self { call.name == ["_assign"] } else { false } }
-
   /// Whether it has several columns; nil for `SELECT *`.
   fileprivate var isRow: Bool? {
     switch self {
