@@ -307,6 +307,7 @@ final class Call {
 
   func isTrue(_ sql: Program.SQL) throws(SQLError) -> Bool {
     if sql.sessionSlots.isEmpty, let number = quickInteger(sql) { return number == 1 }
+    if mysql.isGuarded, handlesValueWarnings { return try isTrueWithoutWarning(sql) }
     return try value(sql, as: .bool).scalar == .boolean(true)
   }
 

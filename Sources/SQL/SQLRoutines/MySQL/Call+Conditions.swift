@@ -13,6 +13,7 @@ extension Call {
       jump = try insertRowByRow(action, &savepoint) ? nil : run(action)
       if let savepoint { try ask(.endSavepoint(savepoint.number, keeps: true)) }
     } catch {
+      if exchange(&mysql.isWarned, with: false) { return try handleWarnings() }
       guard !mysql.isFailing, canHandle(error) else { throw error }
       if let savepoint { try undo(action, to: savepoint, after: error) }
       if case .mysql(.run) = action { rowCount = -1 }
@@ -21,6 +22,22 @@ extension Call {
       throw error
     }
     guard watchesWarnings, jump == nil else { return jump }
+    return try handleWarnings()
+  }
+
+  /// Computes the condition of IF or of a loop. If a handler takes its warning, the whole statement is skipped.
+  func isTrueWithoutWarning(_ sql: Program.SQL) throws(SQLError) -> Bool {
+    try ask(.valueWarnings(clears: true))
+    let result = try value(sql, as: .bool)
+    for warning in try ask(.valueWarnings(clears: false)).conditions where handler(for: warning, isWarning: true) != nil {
+      mysql.isWarned = true
+      throw warning
+    }
+    return result.scalar == .boolean(true)
+  }
+
+  /// The last warning that has a handler decides.
+  private func handleWarnings() throws(SQLError) -> Jump? {
     let warnings = try ask(.valueWarnings(clears: false)).conditions
     for warning in warnings.reversed() {
       guard let (level, handler) = handler(for: warning, isWarning: true) else { continue }
@@ -32,14 +49,15 @@ extension Call {
 
   /// Whether a handler may be meant for the statement's warnings.
   private func mayHandleWarning(of action: Program.Action) -> Bool {
-    let conditions = mysql.handlers.joined().lazy.flatMap(\.conditions)
     switch action {
     case .mysql(.run(let sql, _)) where sql.tree.writtenRelation != nil:
-      return conditions.contains { ![.notFound, .exception, .state("02000")].contains($0) }
-    case .mysql(.run), .mysql(.set), .mysql(.fetch): return conditions.contains(where: Self.valueConditions.contains)
+      return mysql.handlers.joined().flatMap(\.conditions).contains { ![.notFound, .exception, .state("02000")].contains($0) }
+    case .mysql(.run), .mysql(.set), .mysql(.fetch): return handlesValueWarnings
     default: return false
     }
   }
+
+  var handlesValueWarnings: Bool { mysql.handlers.joined().contains { !Self.valueConditions.isDisjoint(with: $0.conditions) } }
 
   /// Those that match a warning about a value.
   private static let valueConditions = Set<Program.Condition>(

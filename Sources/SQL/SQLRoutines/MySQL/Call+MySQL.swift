@@ -20,6 +20,8 @@ struct MySQLState {
   var isGuarded = false
   /// Set once an error has found no handler, so that none sees it on its way out.
   var isFailing = false
+  /// Set while a warning of IF or of a loop's condition is thrown to its handler.
+  var isWarned = false
   /// For GET DIAGNOSTICS: those that the session does not list.
   var conditions: [SQLError] = []
   /// By slot: the fields of row variables, and the one column of a variable with TYPE OF.
