@@ -85,6 +85,7 @@ private let statements = """
   variableType | CREATE PROCEDURE p(r ROW (a int)) | ROW or TYPE OF in this place
   declaration | CREATE PROCEDURE p() BEGIN DECLARE r ROW (a int, A int); END | Duplicate field name in ROW
   declaration | CREATE PROCEDURE p() BEGIN DECLARE a TYPE OF a; END | Undeclared variable: a
+  sqlStatement | FOR r IN (SELECT 1) DO SELECT r; END FOR | Operand should contain 1 column(s)
   fetch | CREATE PROCEDURE p() FETCH GROUP NEXT ROW | FETCH GROUP NEXT ROW is only allowed in an aggregate function
   opening | CREATE PROCEDURE p() BEGIN DECLARE c CURSOR FOR SELECT 1; OPEN c(1); END | Incorrect parameter count to cursor 'c'
   cursorQuery | CREATE PROCEDURE p() BEGIN DECLARE a int; DECLARE c CURSOR FOR SELECT 1 INTO a; END | Cursor SELECT must not have INTO

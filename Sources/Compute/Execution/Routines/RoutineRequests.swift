@@ -39,8 +39,8 @@ struct RoutineRequests {
     case .probe(let statement):
       let start = AttemptStart(session.state)
       do throws(SQLError) {
-        _ = try await self.answer(.run(statement))
-        answer.count = 1
+        let result = try await self.answer(.run(statement))
+        answer.count = result.columns == nil ? 1 : result.count
       } catch {
         guard error.isCatchableWithinStatement else { throw error }
       }

@@ -43,6 +43,8 @@ extension BodyParser {
       return .run(sql(from: start, .select(query)), into: targets)
     case .planned(.select) where scope.isNested, .show where scope.isNested, .explain where scope.isNested:
       throw SQLError(mysql: 1415, "Not allowed to return a result set from a \(scope.definition?.kind.rawValue ?? "")")
+    case .planned(.select(let query)) where selectsRowVariable(query):
+      throw SQLError(mysql: 1241, "Operand should contain 1 column(s)")
     case .planned(let tree) where !parser.parsed.countsAllRows: return .run(sql(from: start, tree), into: nil)
     case .nothing where location == start: throw parser.unexpected("a statement")
     case .use, .lockTables, .load:
@@ -55,6 +57,14 @@ extension BodyParser {
       throw SQLError(
         mysql: 1422, "Statements about transactions, and definitions, are not allowed in stored function or trigger")
     default: return other(parser.lexer.text(start..<parser.peek(-1).end))
+    }
+  }
+
+  private func selectsRowVariable(_ query: SelectStatement) -> Bool {
+    guard case .select(let core) = query.body else { return false }
+    return core.targets.contains {
+      guard case .column(let name, false, _) = $0.expression, name.count == 1 else { return false }
+      return scope.declaration(of: name[0])?.isRow == true
     }
   }
 

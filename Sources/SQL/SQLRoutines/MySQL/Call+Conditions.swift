@@ -29,7 +29,8 @@ extension Call {
   func isTrueWithoutWarning(_ sql: Program.SQL) throws(SQLError) -> Bool {
     try ask(.valueWarnings(clears: true))
     let result = try value(sql, as: .bool)
-    for warning in try ask(.valueWarnings(clears: false)).conditions where handler(for: warning, isWarning: true) != nil {
+    for warning in try ask(.valueWarnings(clears: false)).conditions where handler(for: warning, isWarning: true) != nil
+    {
       mysql.isWarned = true
       throw warning
     }
@@ -51,13 +52,17 @@ extension Call {
   private func mayHandleWarning(of action: Program.Action) -> Bool {
     switch action {
     case .mysql(.run(let sql, _)) where sql.tree.writtenRelation != nil:
-      return mysql.handlers.joined().flatMap(\.conditions).contains { ![.notFound, .exception, .state("02000")].contains($0) }
+      return mysql.handlers.joined().flatMap(\.conditions).contains {
+        ![.notFound, .exception, .state("02000")].contains($0)
+      }
     case .mysql(.run), .mysql(.set), .mysql(.fetch): return handlesValueWarnings
     default: return false
     }
   }
 
-  var handlesValueWarnings: Bool { mysql.handlers.joined().contains { !Self.valueConditions.isDisjoint(with: $0.conditions) } }
+  var handlesValueWarnings: Bool {
+    mysql.handlers.joined().contains { !Self.valueConditions.isDisjoint(with: $0.conditions) }
+  }
 
   /// Those that match a warning about a value.
   private static let valueConditions = Set<Program.Condition>(

@@ -52,7 +52,7 @@ extension Call {
     if changedRows == savepoint.changedRows {
       let seen = worded(error)
       // Neither a name nor a lock is worth a second try.
-      guard !seen.sqlState.hasPrefix("42"), error.sqlState != .lockNotAvailable, try writesFirstRow(action) else {
+      guard !seen.sqlState.hasPrefix("42"), error.sqlState != .lockNotAvailable, try mayHaveEarlierRows(action) else {
         return
       }
     }
@@ -73,9 +73,9 @@ extension Call {
     return expression.dependencies.called.allSatisfy { interpreter.planner.image.functions[$0]?.isMySQL == true }
   }
 
-  /// Tries the statement with LIMIT 1, and undoes that.
-  private func writesFirstRow(_ action: Program.Action) throws(SQLError) -> Bool {
-    guard case .mysql(.run(let sql, _)) = action, let tree = sql.tree.writeOfFirstRow,
+  /// Whether the failed row may not be the first one.
+  private func mayHaveEarlierRows(_ action: Program.Action) throws(SQLError) -> Bool {
+    guard case .mysql(.run(let sql, _)) = action, let tree = sql.tree.probeOfEarlierRows,
       let statement = try statements(.query(sql.variant("first row", tree))).first
     else { return false }
     let savepoint = try setSavepoint()
@@ -86,9 +86,16 @@ extension Call {
 }
 
 extension Statement {
-  /// nil unless it is a write that searches for its rows.
-  fileprivate var writeOfFirstRow: Statement? {
+  /// The write with LIMIT 1. A join has no fixed first row, so it gets a query for a second one. nil for other statements.
+  fileprivate var probeOfEarlierRows: Statement? {
+    func secondRow(_ tables: [FromItem], _ condition: Expression?) -> Statement {
+      var query = SelectStatement([.integer(1)], from: tables, where: condition, mode: mysqlMode ?? [])
+      (query.offset, query.limit) = (.integer(1), .integer(1))
+      return .select(query)
+    }
     switch self {
+    case .update(let update) where !update.from.isEmpty: return secondRow(update.from, update.condition)
+    case .delete(let delete) where !delete.using.isEmpty: return secondRow(delete.using, delete.condition)
     case .update(var update):
       update.mysql?.limit = .integer(1)
       return .update(update)

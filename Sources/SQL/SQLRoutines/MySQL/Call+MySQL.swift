@@ -66,7 +66,7 @@ extension Call {
 
   /// The rest of the program runs in the new mode, but keeps its syntax.
   private func adopt(_ changed: ProgramMode) throws(SQLError) {
-    let syntax: MySQLMode = [.ansiQuotes, .pipesAsConcat, .noBackslashEscapes, .realAsFloat]
+    let syntax: MySQLMode = [.ansiQuotes, .pipesAsConcat, .noBackslashEscapes, .realAsFloat, .highNotPrecedence]
     let mode = changed.mode.subtracting(syntax).union(syntax.intersection(routine.program.mysql ?? []))
     let program =
       if let parse = mysql.parse { try parse(mode) } else {
