@@ -65,8 +65,10 @@ COPY item (id, price) TO STDOUT;
 --> "1\x09$1,000.50"
 --> "2\x09-$2,000.00"
 --> COPY 2
-SET timezone_abbreviations = 'India';
---> ERROR 0A000: value "India" of parameter "timezone_abbreviations" is not supported
+SELECT price::numeric FROM item WHERE price = '-2000';
+SELECT set_config('DateStyle', 'German', true), (date '2024-05-01' + id)::text FROM item;
+CREATE FUNCTION eastern() RETURNS int LANGUAGE plpgsql AS $$ BEGIN SET LOCAL TimeZone = 'Asia/Tokyo'; RETURN 1; END $$;
+SELECT eastern() FROM item WHERE (date '2024-05-01' + id)::timestamptz::text LIKE '%+00';
 SET standard_conforming_strings = off;
 --> SET
 DO $$BEGIN PERFORM '\n'; END$$;

@@ -51,10 +51,6 @@ SELECT ct.relname, (i.keys).n, (i.keys).x FROM (SELECT indrelid, information_sch
 --> [relname name | n int4 | x int2]
 --> sale | 1 | 1
 --> sale | 2 | 2
--- differs: elements of int2vector are told as integers
---< [relname name | n int4 | x int4]
---< sale | 1 | 1
---< sale | 2 | 2
 SELECT attname, format_type(atttypid, atttypmod), attnotnull, pg_get_expr(adbin, adrelid) FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum WHERE attrelid = 'shop'::regclass AND attnum > 0 ORDER BY attnum;
 --> [attname name | format_type text | attnotnull bool | pg_get_expr text]
 --> id | integer | t | nextval('shop_id_seq'::regclass)

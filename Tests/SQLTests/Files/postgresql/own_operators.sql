@@ -208,10 +208,13 @@ SELECT 'a'::varchar = 'A', 'a'::text IN ('A', 'B');
 SELECT 'a'::varchar IN ('A', 'B');
 --> [?column? bool]
 --> t
--- differs: IN can use only built-in operators
---< ERROR 0A000: the user-defined operator = in this kind of expression is not supported
 SELECT 'a'::varchar IS DISTINCT FROM 'A';
 --> [?column? bool]
 --> f
--- differs: so can IS DISTINCT FROM
---< ERROR 0A000: the user-defined operator = in this kind of expression is not supported
+CREATE TABLE spelling (id int PRIMARY KEY, word varchar, words varchar[]);
+INSERT INTO spelling VALUES (1, 'a', '{A,b}'), (2, 'A', '{b,NULL}'), (3, NULL, '{}'), (4, 'c', NULL);
+SELECT id, word = ANY (words), word = ALL (words), word = ANY ('{A}'), word IN (SELECT word FROM spelling WHERE id = 2), nullif(word, 'A'),
+  CASE word WHEN 'A' THEN 1 END, word IS NOT DISTINCT FROM 'A' FROM spelling;
+SELECT a.id, b.id FROM spelling a JOIN spelling b USING (word);
+CREATE VIEW spelled AS SELECT word IN ('A', 'B') FROM spelling;
+-- differs: a definition's text has no place for the operator's schema

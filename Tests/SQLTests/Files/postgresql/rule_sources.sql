@@ -204,8 +204,6 @@ SELECT * FROM seat JOIN tally USING (id);
 --> 2 | 0 | 0
 DELETE FROM item;
 --> DELETE 1
--- differs: PostgreSQL leaves a row without its parent
---< ERROR 0A000: replacing the action of a foreign key by rule "kept" is not supported
 CREATE OR REPLACE RULE r AS ON INSERT TO ticket DO INSERT INTO trail VALUES (new.id, new.id);
 --> CREATE RULE
 INSERT INTO ticket (n) VALUES (9);
