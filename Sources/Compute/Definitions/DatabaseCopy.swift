@@ -107,7 +107,7 @@ struct DatabaseCopy {
     // The copy has other oids, and other numbers for the labels of enums. So such values pass as text.
     let types = table.columns.map { source.session.image.resolved($0.type) }
     let converted = types.indices.filter { types[$0].hasPart { $0.isRegistered || $0.category == .enumeration } }
-    let numbered = types.indices.filter { types[$0].hasPart { $0 == .oid } }
+    var numbered = types.indices.filter { types[$0].hasPart { $0 == .oid } }
     let contexts = (source: source.session.conversionContext, target: target.session.conversionContext)
     do throws(SQLError) {
       while let batch = try await rows.nextBatch(maximumRows: Self.batchRows) {
@@ -117,13 +117,13 @@ struct DatabaseCopy {
             let id = values.flatMap({ Self.oids(in: $0[place], types[place]) }).first(
               where: source.session.image.hasObject)
           else { continue }
-          // The number may be an object's by chance, so it cannot be changed.
-          throw SQLError(
-            .featureNotSupported,
-            "cannot copy column \"\(table.columns[place].name)\" of \(name), which holds the OID of an object of the template",
-            detail: "The copy of object \(id) has another OID.",
-            hint:
-              "Give the column the type regclass or a similar one to follow the object, or bigint to keep the number.")
+          numbered.removeAll { $0 == place }
+          // The number may be an object's by chance, so it is neither changed nor refused.
+          caller.report(
+            .warning(
+              .warning,
+              "column \"\(table.columns[place].name)\" of \(name) holds \(id), the OID of an object of the template",
+              detail: "The object's copy has another OID. Only regclass and similar types follow their objects."))
         }
         for place in converted {
           for row in values.indices {

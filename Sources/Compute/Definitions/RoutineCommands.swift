@@ -104,7 +104,9 @@ struct RoutineCommands {
     }
     if session.state.settings.flag("check_function_bodies"), !function.isAggregate, function.isRoutine {
       let program = try function.program()
-      if let name = program.shadowingNames.first, planner.session.hasExtraError("shadowed_variables") {
+      if let name = program.shadowingNames.first,
+        ExtraErrors(planner.session.settings[ExtraErrors.setting]).has("shadowed_variables")
+      {
         throw SQLError(.duplicateAlias, "variable \"\(name)\" shadows a previously defined variable")
       }
       try planner.check(program, of: function)

@@ -58,23 +58,6 @@ extension RowwiseWrite {
     return changes
   }
 
-  /// As in PostgreSQL, a BEFORE trigger must not move a new row to another partition, whose own triggers it would miss. Hash
-  /// partitions are exempt, because PostgreSQL's hash function might have kept the row in place.
-  func checkStaysInPartition(_ change: Change) throws {
-    let image = session.image
-    guard plan.table.partitioning != nil, !hasMySQLTriggers, !firing(rowMoment, change).triggers.isEmpty,
-      let source = change.leaf.flatMap({ image.tables[$0.tableID] })
-    else { return }
-    if let target = (try? change.new.flatMap(leaf)).flatMap({ image.tables[$0.tableID] }) {
-      let shared = image.ancestry(of: target).map(\.id)
-      let parting = image.ancestry(of: source).first { shared.contains($0.id) }
-      guard let strategy = parting?.partitioning?.strategy, strategy != .hash else { return }
-    }
-    throw SQLError(
-      .featureNotSupported, "moving row to another partition during a BEFORE FOR EACH ROW trigger is not supported",
-      detail: "Before its triggers ran, the row was to be in partition \"\(source.name)\".")
-  }
-
   private func meetsTriggers(_ change: Change) -> Bool {
     showsMove(change) && [change.departure, change.arrival].contains { !firing(rowMoment, $0).triggers.isEmpty }
   }
@@ -89,7 +72,6 @@ extension RowwiseWrite {
     else { return [] }
     change.new = try await writes.triggers.fire([firing(rowMoment, change.arrival)])[0]
     guard change.new == nil else {
-      try checkStaysInPartition(change.arrival)
       var arrivals = [change.arrival]
       try await computeColumns(of: &arrivals)
       try await testComputedChecks(on: arrivals)

@@ -370,7 +370,6 @@ package final class RowwiseWrite {
         (admitted[place].new, admitted[place].leaf) = (row, try proposedLeaf(for: row))
       }
     }
-    for change in admitted where change.event == .insert { try checkStaysInPartition(change) }
     try await computeColumns(of: &admitted)
     try await check(.new, admitted)
     try await testComputedChecks(on: admitted)

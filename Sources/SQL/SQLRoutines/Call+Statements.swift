@@ -124,7 +124,7 @@ extension Call {
       answer = written
       setFound(answer.count > 0)
     } else if case .query(let sql) = source {
-      if hasExtraError("too_many_rows") { isSingle = true }
+      if routine.refusesFurtherRows { isSingle = true }
       if targets?.isEmpty == false, !isSingle { purpose = .firstRow }
       answer = try run(sql, keeping: 1, needsNames: takesRow(targets ?? []), purpose: purpose)
       if answer.columns != nil || sql.tree.writtenRelation != nil { setFound(answer.count > 0) }

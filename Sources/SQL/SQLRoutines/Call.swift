@@ -160,10 +160,6 @@ final class Call {
       + (step.map { " line \($0.line) at \($0.name)" } ?? "")
   }
 
-  func hasExtraError(_ check: String) -> Bool {
-    routine.program.mysql == nil && interpreter.planner.session.hasExtraError(check)
-  }
-
   func inContext(_ error: SQLError) -> SQLError { exchange(&isInContext, with: true) ? error : error.within(context) }
 
   // MARK: Variables
@@ -213,8 +209,9 @@ final class Call {
 
   /// A row goes into one variable with fields, or into several others.
   func assign(row: Value, to targets: [Program.Target]) throws(SQLError) {
-    let wanted = takesRow(targets) ? variables[targets[0].slot].attributes.count : targets.count
-    if wanted > 0, wanted != row.attributes.count, !isOpen[targets[0].slot], hasExtraError("strict_multi_assignment") {
+    if routine.refusesOtherFieldCounts, let first = targets.first, !isOpen[first.slot],
+      row.attributes.count != (takesRow(targets) ? variables[first.slot].attributes.count : targets.count)
+    {
       throw SQLError(.datatypeMismatch, "number of source and target fields in assignment does not match")
     }
     if takesRow(targets) { return try assign(row, to: targets[0]) }

@@ -14,6 +14,8 @@ final class Routine {
   /// Whether `plpgsql.variable_conflict` applies, because the body does not choose for itself.
   private let inheritsConflict: Bool
   let changesSession: Bool
+  /// What `plpgsql.extra_errors` asks for.
+  private(set) var (refusesFurtherRows, refusesOtherFieldCounts) = (false, false)
   /// Whether it never asks how many rows a statement has met.
   let ignoresRowCounts: Bool
   /// By the number of the expression. There are several if its variables have had several types.
@@ -69,9 +71,21 @@ final class Routine {
       (changesSession ? function.settings.first { $0.name == name }?.value : nil) ?? settings[name]
     }
     if hasBackslash { try SQLParser.checkStrings(in: function.body, setting: setting) }
+    let checks = ExtraErrors(program.mysql == nil ? setting(ExtraErrors.setting) : nil)
+    (refusesFurtherRows, refusesOtherFieldCounts) = (checks.has("too_many_rows"), checks.has("strict_multi_assignment"))
     guard inheritsConflict else { return }
     program.conflict = setting("plpgsql.variable_conflict").flatMap { Program.Conflict(rawValue: $0) } ?? .error
   }
+}
+
+/// The optional checks of PL/pgSQL (PostgreSQL 15 manual, 43.12.2).
+package struct ExtraErrors {
+  package static let setting = "plpgsql.extra_errors"
+  private let list: String?
+
+  package init(_ value: String?) { list = value?.lowercased() }
+
+  package func has(_ check: String) -> Bool { list.map { $0 == "all" || $0.contains(check) } == true }
 }
 
 final class ExpressionPlan {

@@ -27,7 +27,7 @@ extension ClusterDecider {
     if decision.image.featureLevel < FeatureLevel.exactLocales, level >= FeatureLevel.exactLocales {
       // See `Image.hasRevisedExtensions`.
       list(
-        Array(FormerFunctionUsers(decision.image).databasesOfLevel24.union(databasesWithASCIILetters)),
+        Array(FormerFunctionUsers(decision.image).databasesWithFormerLetters.union(databasesWithASCIILetters)),
         in: "sql.former_letters")
     }
     decision.emit(.featureLevelRaised(level))

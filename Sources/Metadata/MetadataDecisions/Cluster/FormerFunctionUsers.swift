@@ -8,7 +8,7 @@ struct FormerFunctionUsers {
   /// The databases where such an expression or routine may use letter case, accents or regular expressions.
   private(set) var databases: Set<ObjectID> = []
   /// Those where it may call a function that follows `citext` or its arguments' collation only from feature level 25.
-  private(set) var databasesOfLevel24: Set<ObjectID> = []
+  private(set) var databasesWithFormerLetters: Set<ObjectID> = []
 
   private static let textFunctions: Set<Substring> = [
     "lower", "upper", "initcap", "ilike", "similar", "substring", "unaccent",
@@ -30,14 +30,14 @@ struct FormerFunctionUsers {
           databases.insert(id)
         }
         if hasCitext, words.contains(where: { Self.citextFunctions.contains($0) || $0.hasPrefix("regexp_") }) {
-          databasesOfLevel24.insert(id)
+          databasesWithFormerLetters.insert(id)
         }
         unreached.removeAll { function, name in
           // A cast can be implicit. The body of an operator or a cast calls its function.
           let isNamed = function.isRoutine ? words.isSuperset(of: name) : text.contains(function.name)
           guard isNamed || function.name == FunctionDefinition.castName else { return false }
           if function.isRoutine { routines.insert(function.id) }
-          if hasCollations { databasesOfLevel24.insert(id) }
+          if hasCollations { databasesWithFormerLetters.insert(id) }
           texts.append(function.body)
           return true
         }

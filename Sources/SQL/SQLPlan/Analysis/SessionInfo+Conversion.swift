@@ -32,11 +32,6 @@ package struct LiteralSettings: Sendable, Hashable {
 }
 
 extension SessionInfo {
-  /// Whether `plpgsql.extra_errors` asks for the check.
-  package func hasExtraError(_ check: String) -> Bool {
-    settings["plpgsql.extra_errors"].map { $0.lowercased() }.map { $0 == "all" || $0.contains(check) } == true
-  }
-
   /// How the session reads and prints values, without the catalog; nil if its time zone is unknown.
   var conversion: ConversionContext? {
     var context = ConversionContext(transactionTimestamp: transactionMicroseconds)

@@ -55,7 +55,10 @@ extension Planner {
     }
     var value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
     try analyzer.refuseUseOfNames(in: value)
-    value = refusingNames(in: value, analyzer)
+    if value.contains(readsNames) {
+      conversion.expression = assignment(of: try ExpressionText.text(expression), to: type, readsNames: true)
+      value = refusingNames(in: value, analyzer)
+    }
     guard !value.needsComputeNode, !value.isVolatile else {
       throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
     }
@@ -77,7 +80,7 @@ extension Planner {
   }
 
   /// Makes the operations that `readsNames` fail, unless their arrays and texts are empty.
-  private func refusingNames(in given: TypedExpression, _ analyzer: Analyzer) -> TypedExpression {
+  fileprivate func refusingNames(in given: TypedExpression, _ analyzer: Analyzer) -> TypedExpression {
     let value = given.mapChildren { refusingNames(in: $0, analyzer) }
     guard readsNames(given) else { return value }
     let tests = value.children.filter { $0.type.sqliteColumnType == "TEXT" }.map {
@@ -120,9 +123,10 @@ extension Planner {
   }
 
   /// SQL for an expression that is converted as in an assignment. Unlike a cast, that refuses texts that are too long.
-  package func assignment(of expression: String, to type: SQLType) -> String {
+  package func assignment(of expression: String, to type: SQLType, readsNames: Bool = false) -> String {
     let name = ExpressionAnalyzer.assignmentFunction.joined(separator: ".")
-    return "\(name)(\(expression), \(type.oid), \(type.modifier), \(type.collation?.oid ?? 0))"
+    return
+      "\(name)(\(expression), \(type.oid), \(type.modifier), \(type.collation?.oid ?? 0)\(readsNames ? ", true" : ""))"
   }
 
   /// A check for tablets that holds for a former row if it can be converted, and the result fits the new definition.
@@ -188,7 +192,7 @@ extension ExpressionAnalyzer {
     let numbers = call.arguments.dropFirst().compactMap {
       if case .constant(.integer(let number), _) = $0 { number } else { nil }
     }
-    guard call.arguments.count == 4, numbers.count == 3, let oid = UInt32(exactly: numbers[0]),
+    guard (4...5).contains(call.arguments.count), numbers.count == 3, let oid = UInt32(exactly: numbers[0]),
       let modifier = Int32(exactly: numbers[1]), let collation = UInt16(exactly: numbers[2]),
       collation == 0 || TextCollation.all.contains(TextCollation(oid: collation))
     else { return nil }
@@ -196,8 +200,10 @@ extension ExpressionAnalyzer {
     guard type.entry != nil else { return nil }
     if collation != 0 { type = type.with(collation: TextCollation(oid: collation)) }
     typing.use(type)
-    let value = try typing.coerceForAssignment(
+    var value = try typing.coerceForAssignment(
       analyze(call.arguments[0], scope), to: type, column: "", at: call.location)
+    // A fifth argument marks the trial of a conversion, which must fail wherever the shards would.
+    if call.arguments.count == 5 { value = planner.refusingNames(in: value, analyzer) }
     // The value may bring the collation of its former column along.
     let plain = typing.retyped(value, type.withoutDomain)
     return type.category == .string ? .collate(plain, type.withoutDomain.collation ?? .standard) : plain

@@ -383,7 +383,8 @@ struct PruningBuilder {
   }
 
   private func key(_ value: TypedExpression) -> PlanParameter? {
-    value.planParameter ?? value.uuidsBeforeCast?.planParameter.map { .mysqlCall("_uuid", [$0]) }
+    if value.type == .bpchar, let padded = value.beforeBlanks?.planParameter { return .mysqlCall("rtrim", [padded]) }
+    return value.planParameter ?? value.uuidsBeforeCast?.planParameter.map { .mysqlCall("_uuid", [$0]) }
   }
 
   private func column(_ expression: TypedExpression) -> (Int, SQLType)? {

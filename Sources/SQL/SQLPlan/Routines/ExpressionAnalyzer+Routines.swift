@@ -243,7 +243,7 @@ extension ExpressionAnalyzer {
       function: function, arguments: arguments, places: function.arguments.indices.map(targets.firstIndex),
       result: try result(of: function, concrete),
       state: try concrete(resolved(function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) } ?? .void)),
-      collation: mysql == nil && !function.isMySQL && ExtensionLetters(analyzer: analyzer).areRevised
+      collation: !function.isMySQL && ExtensionLetters(analyzer: analyzer).routinesTakeCollations
         ? try typing.collations(of: given).first : nil)
   }
 

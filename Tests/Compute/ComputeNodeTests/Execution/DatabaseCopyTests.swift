@@ -46,13 +46,12 @@ import Testing
     #expect(await cluster.failure("create database copy template shop")?.sqlState == .duplicateDatabase)
   }
 
-  @Test func `A plain oid is copied, unless it belongs to an object of the template`() async throws {
+  @Test func `A plain oid is copied, with a warning if it belongs to an object of the template`() async throws {
     let cluster = try await cluster(
       withTemplate: "create table item (one oid, many oid[])",
       "insert into item values (23, array['item'::regclass::oid])")
-    #expect(await cluster.failure("create database copy template shop")?.sqlState == .featureNotSupported)
-    try await cluster.run("update item set many = '{25}'")
     #expect(try await cluster.run("create database copy template shop") == "CREATE DATABASE")
+    #expect(cluster.client.notices.count == 1)
   }
 
   @Test func `A bpchar without a length gets none in the copy`() async throws {

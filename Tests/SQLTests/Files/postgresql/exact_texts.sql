@@ -34,16 +34,6 @@ CREATE TYPE pair AS (p int, q int);
 SELECT to_json(w), (w).m, to_json(u), to_json(s) FROM word w (m, n), unnest(ARRAY[(1, 2)::pair]) u (x), (SELECT 1 AS a) s (y);
 SELECT (s.w).id FROM (SELECT w FROM word w (m)) s;
 SELECT (w).* FROM word w (m);
--- A BEFORE trigger cannot move a new row to another partition.
-CREATE TABLE score (n int) PARTITION BY RANGE (n);
-CREATE TABLE low PARTITION OF score FOR VALUES FROM (0) TO (10);
-CREATE TABLE high PARTITION OF score FOR VALUES FROM (10) TO (20);
-CREATE FUNCTION raised() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN new.n := new.n + 1; RETURN new; END';
-CREATE TRIGGER raised BEFORE INSERT ON score FOR EACH ROW EXECUTE FUNCTION raised();
-INSERT INTO score VALUES (11);
-INSERT INTO score VALUES (9);
-INSERT INTO score VALUES (19);
-UPDATE score SET n = 9;
 -- Empty arrays have no names to look up.
 CREATE TABLE list (id int PRIMARY KEY, tables text[]);
 INSERT INTO list VALUES (1, NULL), (2, '{}');

@@ -19,6 +19,8 @@ struct ExtensionLetters: AnalyzerPart {
 
   private var databaseID: ObjectID? { planner.image.database(named: planner.session.database)?.id }
   var areASCII: Bool { planner.image.hasASCIIExtensions(databaseID) }
+  /// It does not depend on `functionLevel`, which a stored value of a routine cannot tell.
+  var routinesTakeCollations: Bool { mysql == nil && planner.image.hasRevisedExtensions(databaseID) }
   var areRevised: Bool {
     typing.functionLevel >= FeatureLevel.exactLocales && planner.image.hasRevisedExtensions(databaseID)
   }
@@ -33,7 +35,12 @@ struct ExtensionLetters: AnalyzerPart {
   /// Whether PostgreSQL chooses the extension's overload, which takes `citext` for these arguments.
   private func isOverloaded(_ call: FunctionCall, for arguments: ArraySlice<TypedExpression>) -> Bool {
     arguments.contains(where: \.type.isCitext) && arguments.allSatisfy { $0.type.isCitext || $0.type == .unknown }
-      && call.name.first != "pg_catalog" && mysql == nil && !analyzer.isForDisplay && areRevised
+      && call.name.first != "pg_catalog" && mysql == nil && areRevised
+  }
+
+  /// Makes a definition print as it was written. The usual casts to `text` would choose the other overload in a restored dump.
+  private func asWritten(_ value: TypedExpression) -> TypedExpression {
+    analyzer.isForDisplay ? typing.call(TypeResolver.rowFunction, [value], .text, .inline("($1)")) : value
   }
 
   /// The arguments, with the flag `i` if they are for a regular expression on `citext`.
@@ -41,6 +48,7 @@ struct ExtensionLetters: AnalyzerPart {
     guard isOverloaded(call, for: arguments.prefix(2)), let count = Self.regexFunctions[call.name.last ?? ""] else {
       return arguments
     }
+    if analyzer.isForDisplay { return [asWritten(arguments[0])] + arguments.dropFirst() }
     if arguments.count == count { return arguments + [.text("i")] }
     guard arguments.count == count + 1, typing.canCoerce(arguments[count].type, .text, .implicit) else {
       return arguments
@@ -56,6 +64,7 @@ struct ExtensionLetters: AnalyzerPart {
       return try typing.cast(arguments[0], to: .asciiCitext, at: call.location)
     }
     guard isOverloaded(call, for: arguments.prefix(name == "replace" ? 3 : 2)) else { return nil }
+    let arguments = [asWritten(arguments[0])] + arguments.dropFirst()
     func text(_ function: String, _ place: Int) throws(SQLError) -> TypedExpression {
       try typing.builtIn(function, typing.coerce(arguments[place], to: .text, .implicit))
     }

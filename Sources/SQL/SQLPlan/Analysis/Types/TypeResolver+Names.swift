@@ -209,7 +209,7 @@ extension TypeResolver {
       }
     case SQLType.regtype.oid:
       let known = SQLType.named(literal) ?? SQLType.named(String(literal.split(separator: ".").last ?? ""))
-      let own = known == nil || literal.contains(".") ? planner.names.userType(named: literal) : nil
+      let own = known?.isOfExtension != false || literal.contains(".") ? planner.names.userType(named: literal) : nil
       guard let type = own ?? known else {
         throw failure(.undefinedObject, "type \"\(literal)\" does not exist", at: location)
       }
