@@ -137,7 +137,7 @@ extension MySQLBackend {
   func open(_ command: PreparedCommand) throws(SQLError) -> OpenStatement {
     let dependencies = command.analyzed?.dependencies
     let usesTables = dependencies?.tables.isEmpty != true || dependencies?.runsRoutines == true
-    if usesTables, completion.warnings == 0 { warnings = [] }
+    if usesTables || dependencies?.readsMySQLSystemViews == true, completion.warnings == 0 { warnings = [] }
     try checkTableLocks(command)
     try checkSystemTables(command)
     if variables.refusesUnsafeUpdates { try checkIsSafe(command) }

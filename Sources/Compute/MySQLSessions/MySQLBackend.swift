@@ -27,7 +27,7 @@ package final class MySQLBackend {
   let logins: MySQLLogins
   package let listener: ClientListener
   /// The variables of the stored program whose statement runs.
-  var locals: [ExactText: MySQLValue] = [:]
+  var locals: MySQLParser.Locals = [:]
   /// The rows that its statements have affected so far.
   var programRows = 0
   package var changedMode: ProgramMode?
@@ -197,6 +197,7 @@ package final class MySQLBackend {
           try await run(parsed.statement, text.text)
         }
         for warning in parsed.warnings { warn(warning, level: "Warning") }
+        if parsed.keepsRowCount { return }
       }
     }
     variables.rowCount = client?.format == nil ? completion.affectedRows : -1

@@ -12,6 +12,7 @@ extension MySQLParser {
       return intoVariables.isEmpty ? .planned(.select(query)) : .into(intoVariables, query)
     }
     if ["call", "signal", "resignal", "get"].contains(key) || BodyParser.beginsCompound(token, before: peek()) {
+      parsed.keepsRowCount = key == "get"
       _ = try body(of: nil)
       return .program(arguments: arguments ?? [])
     }

@@ -8,6 +8,8 @@ package struct MySQLParser {
   /// The value of `@name`, `@@name` or a function such as `last_insert_id()`; nil if there is no such thing.
   package typealias Session = @Sendable (String) -> MySQLValue?
 
+  package typealias Locals = [ExactText: (value: MySQLValue, declared: MySQLType?)]
+
   private static let maximumDepth = 400
 
   let lexer: MySQLLexer
@@ -39,7 +41,7 @@ package struct MySQLParser {
   /// Set within the body of a stored program.
   var programScope: ProgramScope?
   /// The values of a running program's variables, by their names in lower case.
-  var locals: [ExactText: MySQLValue] = [:]
+  var locals: Locals = [:]
 
   init(
     _ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, session: Session? = nil,
@@ -57,7 +59,7 @@ package struct MySQLParser {
   /// - Parameter locals: the variables of the stored program that runs the statement.
   /// - Throws: 1064 with the place; 1235 for what Kunlog does not support.
   package static func parse(
-    _ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, locals: [ExactText: MySQLValue] = [:],
+    _ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, locals: Locals = [:],
     session: Session? = nil
   ) throws(SQLError) -> ParsedMySQL {
     var parser = try MySQLParser(text, mode: mode, arguments: arguments, session: session)

@@ -10,6 +10,8 @@ package struct ParsedMySQL: Sendable {
   package var readsSession = false
   /// SQL_CALC_FOUND_ROWS.
   package var countsAllRows = false
+  /// GET DIAGNOSTICS leaves ROW_COUNT() as it is.
+  package var keepsRowCount = false
   package var longNames: [LongName] = []
   /// The tables, views, sequences and stored programs that it names.
   package var relations: [RelationName] = []

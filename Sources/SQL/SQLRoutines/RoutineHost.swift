@@ -1,4 +1,5 @@
 import Metadata
+import MySQLParser
 import MySQLValues
 import SQLPlan
 import SQLTree
@@ -136,7 +137,7 @@ package struct TopLevelStatement: Sendable {
     /// The client gets its rows if `keptRows` is 0.
     case planned(NestedStatement)
     /// With the values of the variables that it sees.
-    case text(String, [ExactText: MySQLValue])
+    case text(String, MySQLParser.Locals)
     /// The statements between these two compute the arguments of a CALL. They take effect together or not at all.
     case beginArguments
     case endArguments(keeps: Bool)

@@ -41,6 +41,7 @@ extension Analyzer {
     if let table = transitionTable(name) { return .virtual(table) }
     for schema in schema(of: name).map({ [$0] }) ?? effectiveSearchPath {
       if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) {
+        dependencies.readsMySQLSystemViews = true
         guard virtual.schema == "mysql" else { return .virtual(virtual) }
         // A dump of all databases creates tables with these names.
         if virtual.name != "user", let stored = storedRelation(name.name, in: schema) { return .relation(stored) }

@@ -95,6 +95,10 @@ extension ExpressionAnalyzer {
     }
     if name == StoredFunctions.groupRow { return try StoredFunctions(analyzer: analyzer).groupRow(call, scope) }
     let arguments = try all(call.arguments, scope)
+    if name == "_declared", let type = arguments.last?.literal?.textValue.flatMap(MySQLType.init(encoded:)) {
+      return typing.declaring(
+        try typing.fitted(arguments[0], type, analyzer.available(type.stored), column: "", []), as: type)
+    }
     if let value = try RareCalls(analyzer: analyzer).call(call, arguments) { return value }
     if let value = try RevisedCalls(analyzer)?.call(name, arguments) { return value }
     if let value = try typing.numberCall(name, arguments) { return value }

@@ -51,6 +51,7 @@ package struct PlanDependencies: Sendable, Hashable {
   package var roundsByParameter = false
   /// Whether it reads `mysql.user`, which not every role may.
   package var readsMySQLUsers = false
+  package var readsMySQLSystemViews = false
 
   /// Triggers, policies and options, by their relations.
   package var attachments: [ObjectID: [Attachment]] = [:]

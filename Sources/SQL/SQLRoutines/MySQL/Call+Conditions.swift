@@ -163,7 +163,11 @@ extension Call {
       try ask(.notice(level: "error", SQLError(mysql: 1758, "Invalid condition number")))
       return
     }
-    for (target, name) in items { try store(item(name, of: conditions[place - 1]), in: target) }
+    for (target, name) in items {
+      let value = try item(name, of: conditions[place - 1])
+      // A value that does not fit adds a condition, but is no failure.
+      do { try store(value, in: target) } catch { try ask(.notice(level: "error", clear(target, after: error))) }
+    }
   }
 
   private func item(_ name: String, of condition: SQLError) throws(SQLError) -> Value {

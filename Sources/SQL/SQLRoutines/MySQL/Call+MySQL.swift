@@ -106,7 +106,9 @@ extension Call {
         throw SQLError(
           mysql: 1422, "This statement needs a procedure that MySQL's client has called: \(text.prefix(80))")
       }
-      let values = names.flatMap(namedValues).map { (ExactText($0), MySQLValue($1.stored, $1.type)) }
+      let values = names.flatMap(namedValues).map {
+        (ExactText($0), (value: MySQLValue($1.stored, $1.type), declared: $2))
+      }
       let answer = try ask(topLevel(.text(text, Dictionary(values) { $1 })))
       rowCount = answer.count
       if let mode = answer.changedMode { try adopt(mode) }
@@ -171,7 +173,7 @@ extension Call {
   }
 
   /// As in MySQL, a handler finds NULL in a local variable whose assignment has failed.
-  private func clear(_ target: Program.Target, after error: SQLError) -> SQLError {
+  func clear(_ target: Program.Target, after error: SQLError) -> SQLError {
     if target.field == nil, let fit = fit(target.slot) { set(target.slot, Value(.null, fit.type.stored)) }
     return error
   }

@@ -70,10 +70,12 @@ extension Call {
   }
 
   /// The variable's value, or those of its fields as `row.field`.
-  func namedValues(_ name: Program.Name) -> [(String, Value)] {
+  func namedValues(_ name: Program.Name) -> [(String, Value, MySQLType?)] {
     let value = variables[name.slot]
-    guard isRow(.init(name.slot)) else { return [(name.name, value)] }
-    return zip(value.attributes, value.parts).map { ("\(name.name).\($0.name.lowercased())", $1) }
+    guard isRow(.init(name.slot)) else { return [(name.name, value, fit(name.slot)?.type)] }
+    return zip(mysql.columns[name.slot] ?? [], value.parts).map {
+      ("\(name.name).\($0.name.lowercased())", $1, $0.declared)
+    }
   }
 
   func store(_ value: Value, from source: MySQLType?, inResolved target: Program.Target) throws(SQLError) {
