@@ -4,7 +4,7 @@ import SQLTypes
 /// `(a UNION ALL b) JOIN c ORDER BY … LIMIT …` becomes `(a JOIN c) UNION ALL (b JOIN c)`, so that `LimitBranches` applies.
 /// A condition that shards cannot apply, such as EXISTS, moves into the branches in the same way.
 ///
-/// In MySQL's dialect it also applies to unsplit tables, so that a split does not change the order of the rows.
+/// In MySQL's dialect it also applies to large unsplit tables, so that a split does not change the order of the rows.
 struct JoinBranches {
   /// Each branch reads the joined tables again.
   private static let maximumBranches = 16
@@ -18,7 +18,7 @@ struct JoinBranches {
     let inlines = root.limit != nil && !root.commonTables.isEmpty && rewriter.rules.contains(.mergeSubqueries)
     var isChanged = false
     var query = inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root
-    if rewriter.rangeTable.entries.contains(where: { union(in: $0, rewriter, ofAnyTables: keepsOrder) != nil }) {
+    if rewriter.rangeTable.entries.contains(where: { union(in: $0, rewriter, orLarge: keepsOrder) != nil }) {
       if rewriter.rules.contains(.mergeSubqueries) {
         let shared = PredicateCollector(rangeTable: rewriter.rangeTable, query: query, rules: []).shared
         query = rewriter.rewrite(query) { query, _ in
@@ -38,21 +38,28 @@ struct JoinBranches {
     return root
   }
 
-  /// The entry's query, if that is a UNION ALL over a split table, or over any tables.
-  private static func union(in entry: RangeTable.Entry, _ rewriter: Rewriter, ofAnyTables: Bool) -> Query? {
+  /// The entry's query, if that is a UNION ALL over a split table, or optionally over large ones.
+  private static func union(in entry: RangeTable.Entry, _ rewriter: Rewriter, orLarge: Bool) -> Query? {
     guard case .subquery(let union) = entry.source, !entry.isLateral, let branches = union.plainBranches,
       (2...maximumBranches).contains(branches.count),
-      ofAnyTables ? !QueryParts(of: union, rewriter.rangeTable).tables.isEmpty : rewriter.readsPieces(union),
+      rewriter.readsPieces(union) || orLarge && readsOnlyLargeTables(union, rewriter),
       branches.allSatisfy({ $0.columns.map(\.type) == union.columns.map(\.type) })
     else { return nil }
     return union
+  }
+
+  /// On one shard, it is cheaper to store a small union and begin the join with it.
+  private static func readsOnlyLargeTables(_ union: Query, _ rewriter: Rewriter) -> Bool {
+    let tables = QueryParts(of: union, rewriter.rangeTable).tables
+    return tables.compactMap { TableEstimates($0, rewriter.rangeTable, rewriter.image)?.rows }.min() ?? 0
+      > Double(FetchSchedule.fewRows)
   }
 
   private func apply(to query: Query) -> Query? {
     guard query.limit != nil, case .select(let select) = query.body,
       query.ownRelations.count > 1 || select.condition?.isPushable == false,
       let id = leadingRelation(query, select), select.from.filterable.contains(id),
-      let union = Self.union(in: rewriter.rangeTable[id], rewriter, ofAnyTables: keepsOrder),
+      let union = Self.union(in: rewriter.rangeTable[id], rewriter, orLarge: keepsOrder),
       let branches = union.plainBranches,
       !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select)
     else { return nil }
@@ -74,7 +81,7 @@ struct JoinBranches {
       let key = query.orderBy.first?.expression,
       case .column(let first, _, _) = key, EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key),
       case let unions = query.ownRelations.filter({
-        Self.union(in: rewriter.rangeTable[$0], rewriter, ofAnyTables: true) != nil
+        Self.union(in: rewriter.rangeTable[$0], rewriter, orLarge: true) != nil
       }),
       !unions.isEmpty, isPlainJoin(query, select),
       query.ownRelations.allSatisfy({
@@ -97,7 +104,7 @@ struct JoinBranches {
       let first = key?.relations.first ?? query.ownRelations.first
     else { return nil }
     if keepsOrder, key == nil, case .table = rewriter.rangeTable[first].source {
-      return query.ownRelations.first { Self.union(in: rewriter.rangeTable[$0], rewriter, ofAnyTables: true) != nil }
+      return query.ownRelations.first { Self.union(in: rewriter.rangeTable[$0], rewriter, orLarge: true) != nil }
     }
     return key == nil && select.condition == nil ? nil : first
   }
