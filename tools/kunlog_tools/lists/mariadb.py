@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from .mariadb_effects import EFFECTS, HARMLESS
+from .mariadb_effects import EFFECTS, HARMLESS, drops_slow_reader
 from .trials import Effect, Entry, Trials, Verdict, matching, on_shard, variations
 
 TOPICS = """
@@ -86,6 +86,10 @@ def other_values(name: str, kind: str, choices: str) -> list[str]:
 
 def settings(trials: Trials) -> Iterator[Entry]:
     for name, kind, choices in trials.listed(VARIABLES):
+        if name == "net_write_timeout":
+            agrees = drops_slow_reader(trials.kunlog.port(1)) == drops_slow_reader(trials.reference.port(1))
+            yield Entry(name, Verdict.WORKS if agrees else Verdict.DIFFERS)
+            continue
         effect = EFFECTS.get(name, Effect())
         changes = [f"SET SESSION {name} = {value}" for value in effect.values or other_values(name, kind, choices)]
         reset = f"SET SESSION {name} = DEFAULT"

@@ -1,5 +1,10 @@
 """What each of MariaDB's settings must change, or why it cannot matter. The values are SQL."""
 
+import time
+
+import mysql.connector
+
+from kunlog_tools.compat.mysql import connect
 from kunlog_tools.lives.steps import Step
 
 from .trials import Effect
@@ -8,6 +13,21 @@ from .trials import Effect
 def other(sql: str) -> Step:
     """The statement in a second session."""
     return Step(sql, session=2)
+
+
+def drops_slow_reader(port: int) -> bool:
+    """Whether `net_write_timeout` ends a session that does not read its 64 MB of rows."""
+    connection = connect(port)
+    cursor = connection.cursor(raw=True)
+    cursor.execute("SET net_write_timeout = 1")
+    cursor.execute(f"SELECT repeat('a', 16000) FROM {', '.join(f'shop.abc a{number}' for number in range(12))}")
+    time.sleep(6)
+    try:
+        cursor.fetchall()
+    except mysql.connector.Error:
+        return True
+    connection.close()
+    return False
 
 
 WRITE = "UPDATE abc SET n = n WHERE id = 1"
@@ -59,6 +79,7 @@ EFFECTS = {
         ["'READ-COMMITTED'", "'REPEATABLE-READ'"]),
     "tx_read_only": Effect([WRITE]),
     "wait_timeout": Effect([other("DO sleep(3)"), "SELECT 1", "USE shop"], ["1"]),
+    "wsrep_on": Effect(["SELECT @@wsrep_on"]),
     # Kunlog refuses these values.
     "character_set_filesystem": Effect(values=["latin1"]),
     "optimizer_trace": Effect(values=["'enabled=on'"])}
