@@ -13,6 +13,7 @@ extension ExpressionAnalyzer {
 
   /// The expressions that mean something else in MySQL's dialect; nil for the others.
   func mysqlExpression(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    if let value = try ExpressionConditions(analyzer: analyzer).unchecked(expression, scope) { return value }
     switch expression {
     case .constant(.bitString(let digits), _):
       let bytes = try MySQLValue(bitString: digits)

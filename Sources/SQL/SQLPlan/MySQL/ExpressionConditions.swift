@@ -10,6 +10,29 @@ struct ExpressionConditions: AnalyzerPart {
 
   let analyzer: Analyzer
 
+  /// MySQL skips operands, as in `b <> 0 AND a / b > 1`, where SQLite computes all of them. So such an expression gets no checks.
+  /// nil for the others.
+  func unchecked(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    guard analyzer.isProgramExpression || analyzer.mysql?.isSuperset(of: [.assigns, .strictComparisons]) == true,
+      maySkipOperands(expression)
+    else { return nil }
+    let outer = exchange(&analyzer.isProgramExpression, with: false)
+    defer { analyzer.isProgramExpression = outer }
+    return try typing.withoutStrictComparisons { () throws(SQLError) in try expressions.analyze(expression, scope) }
+  }
+
+  private func maySkipOperands(_ expression: Expression) -> Bool {
+    func isConstant(_ operand: Expression) -> Bool { if case .constant = operand { true } else { false } }
+    switch expression {
+    case .constant, .column, .caseWhen, .coalesce, .not, .isNull: return false
+    case .binary(let name, _, let right, _): return !["+", "-", "*", "/", "%"].contains(name[0]) && !isConstant(right)
+    case .function(let call):
+      return !["if", "ifnull", "coalesce", "mod", "_div"].contains(call.name[0])
+        && !call.arguments.dropFirst().allSatisfy(isConstant)
+    default: return true
+    }
+  }
+
   /// In a stored program, a division by zero fails a strict assignment, and warns elsewhere. NULL can be divided by zero.
   func divisor(_ value: TypedExpression, of dividend: TypedExpression) -> TypedExpression {
     guard let mode = analyzer.mysql, mode.isSuperset(of: [.assigns, .errorForDivisionByZero]), typing.hasExactFunctions,
