@@ -40,7 +40,7 @@ extension Call {
   func asStoredProgram(_ body: () throws(SQLError) -> Value) throws(SQLError) -> Value {
     try resolveTypes()
     for slot in routine.fits.indices {
-      if let fit = fit(slot) { variables[slot] = try fitted(variables[slot], fit) }
+      if let fit = argumentFit(slot) { variables[slot] = try fitted(variables[slot], fit) }
     }
     mysql.isGuarded = interpreter.calls.contains(where: \.mysql.isGuarded)
     // At the top level each statement brings them along, because a commit ends what `enter` has set.
@@ -55,6 +55,18 @@ extension Call {
       if !routine.function.isProcedure { interpreter.nestedInsertID = insertID }
     }
     return try body()
+  }
+
+  /// The caller's mode decides whether the seconds of an argument are rounded.
+  private func argumentFit(_ slot: Int) -> ColumnFit? {
+    var result = fit(slot)
+    guard result?.dateRules.contains(.revised) == true else { return result }
+    let mode = interpreter.calls.last { $0 !== self }?.routine.program.mysql
+    result?.dateRules.remove(.rounding)
+    if mode?.contains(.roundsTimes) ?? interpreter.planner.session.mysql.roundsTimes {
+      result?.dateRules.insert(.rounding)
+    }
+    return result
   }
 
   func topLevel(_ content: TopLevelStatement.Content) -> RoutineRequest {
@@ -321,7 +333,7 @@ extension Call {
     do throws(SQLError) {
       for (slot, sql) in inputs.enumerated() {
         var (value, source) = try sql.map(declaredValue) ?? (.null, nil)
-        if let fit = callee.fit(slot), source?.intermediateType(for: fit.type) != nil || mayWrite {
+        if let fit = callee.argumentFit(slot), source?.intermediateType(for: fit.type) != nil || mayWrite {
           value = try fitted(value, from: source, fit)
         }
         values.append(value)
