@@ -25,7 +25,8 @@ struct ExpressionConditions: AnalyzerPart {
     func isConstant(_ operand: Expression) -> Bool { if case .constant = operand { true } else { false } }
     switch expression {
     case .constant, .column, .caseWhen, .coalesce, .not, .isNull: return false
-    case .binary(let name, _, let right, _): return !["+", "-", "*", "/", "%"].contains(name[0]) && !isConstant(right)
+    case .binary(let name, _, .column, _) where ["+", "-", "*", "/", "%"].contains(name[0]): return false
+    case .binary(_, let left, let right, _): return !isConstant(right) && left.map(isConstant) == false
     case .function(let call):
       return !["if", "ifnull", "coalesce", "mod", "_div"].contains(call.name[0])
         && !call.arguments.dropFirst().allSatisfy(isConstant)
