@@ -58,14 +58,23 @@ package struct Planner: Sendable {
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
     if let moved = LockingSubqueries.movedToWith(statement) {
-      do { return try PartsPlanner.plan(moved, by: self, text: text, parameterTypes: parameterTypes) } catch {
+      do { return try analyzeParts(moved, text: text, parameterTypes: parameterTypes) } catch {
         // A subquery that names columns of the outer query must stay where it is.
         guard error.sqlState.rawValue.hasPrefix("42") || error.sqlState == .featureNotSupported else { throw error }
       }
     }
     return statement.hasParts
-      ? try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
+      ? try analyzeParts(statement, text: text, parameterTypes: parameterTypes)
       : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
+  }
+
+  private func analyzeParts(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
+    -> AnalyzedStatement
+  {
+    let analyzed = try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
+    guard session.variables == nil, analyzed.parameterTypes.contains(where: \.keepsBlanks) else { return analyzed }
+    // An earlier part may have counted on a parameter without its trailing blanks.
+    return try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: analyzed.parameterTypes)
   }
 
   /// See `Analyzer.isTransient`.
