@@ -36,7 +36,7 @@ extension Planner {
     return table
   }
 
-  /// Whether each row of the view comes from one row of a table, or of each table of an inner join.
+  /// Whether the view has a plain column, and each row comes from one row of a table, or of each table of an inner join.
   package func isUpdatable(_ view: ViewDefinition, withOuterJoins: Bool = false) -> Bool {
     guard let (analyzer, id) = expanded(view) else { return false }
     func isUpdatable(_ id: Int) -> Bool {
@@ -46,7 +46,8 @@ extension Planner {
       return (withOuterJoins || from.allSatisfy(\.nullableRelations.isEmpty))
         && from.flatMap(\.relations).contains(where: isUpdatable)
     }
-    return isUpdatable(id)
+    let values = analyzer.query(ofRelation: id)?.mergedSelect?.targets ?? []
+    return values.contains { if case .column = $0 { true } else { false } } && isUpdatable(id)
   }
 
   /// nil if a table of the view is missing.

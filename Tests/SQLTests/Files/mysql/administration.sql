@@ -23,9 +23,6 @@ SHOW COLUMNS FROM shelf;
 DESCRIBE labels;
 --> [Field text | Type text | Null text | Key text | Default text | Extra text]
 --> label | varchar(20) | NO | "" | none | ""
--- differs: views
---< [Field text | Type text | Null text | Key text | Default | Extra text]
---< label | varchar(20) | YES | "" | NULL | ""
 SHOW CREATE DATABASE compat;
 --> [Database text | Create Database text]
 --> compat | CREATE DATABASE `compat` /*!40100 DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci */
@@ -45,9 +42,6 @@ SELECT table_name, constraint_name, constraint_type FROM information_schema.tabl
 SELECT table_name, is_updatable FROM information_schema.views WHERE table_schema = 'compat';
 --> [table_name text | is_updatable text]
 --> labels | YES
--- differs: views
---< [table_name text | is_updatable text]
---< labels | NO
 LOCK TABLES shelf READ;
 --> OK
 SELECT count(*) FROM book;

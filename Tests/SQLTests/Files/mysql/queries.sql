@@ -337,8 +337,6 @@ SELECT MATCH (title, body) AGAINST ('gardens') FROM article;
 SELECT * FROM JSON_TABLE('[1]', '$[*]' COLUMNS (a int PATH '$')) j;
 --> [a int]
 --> 1
--- differs: not supported
---< ERROR 1064 42000: You have an error in your SQL syntax near '('[1]', '$[*]' COLUMNS (a int PATH '$')) j' at line 1
 WITH RECURSIVE r AS (SELECT id, name FROM person WHERE id = 1 UNION SELECT p.id, p.name FROM person p JOIN r ON p.id = r.id + 1) SELECT * FROM r;
 --> [id int | name text]
 --> 1 | ada
