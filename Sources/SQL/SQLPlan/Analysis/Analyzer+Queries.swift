@@ -49,7 +49,7 @@ extension Analyzer {
     clause = kind
     var typed = try expressions.analyze(expression, scope)
     // MySQL's parameter can be a string, or larger than a bigint.
-    if mysql != nil, let value = typed.literal, value.textValue != nil {
+    if mysql != nil, let value = typed.unwrapped.literal, value.textValue != nil {
       typed = .integer(Int(max(-1, min(0x1p61, MySQLValue(value, typed.type).double().rounded()))))
     }
     let place = location(expression)

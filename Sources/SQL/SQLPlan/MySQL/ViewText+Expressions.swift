@@ -145,8 +145,9 @@ extension ViewText {
   }
 
   private func text(_ call: FunctionCall) throws -> String {
+    let hasOptions = call.arguments.contains { if case .row = $0 { true } else { false } }
     // A call has no location if it was written in a syntax of its own. That of CONCAT is `||`.
-    guard call.location >= 0 || call.name == ["concat"], call.name != ["chr"], call.name != ["json_arrayagg"],
+    guard call.location >= 0 || call.name == ["concat"], call.name != ["chr"], !hasOptions,
       !call.isWithinGroup
     else {
       throw NoNormalForm()
