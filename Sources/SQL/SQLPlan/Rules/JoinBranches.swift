@@ -64,7 +64,9 @@ struct JoinBranches {
       !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select)
     else { return nil }
     let columns = rewriter.rangeTable.columns(in: select.outputs(query), of: Set(query.ownRelations))
-    let join = Query(Select(targets: columns, from: select.from, condition: select.condition))
+    // A subquery in a union needs a column.
+    let targets = columns.isEmpty ? [TypedExpression.constant(.null, .int4)] : columns
+    let join = Query(Select(targets: targets, from: select.from, condition: select.condition))
     guard let joins = copies(of: join, reading: branches, for: id) else { return nil }
     let output = rewriter.rangeTable.addOutput(joins[0].columns)
     let all = joins.dropFirst().reduce(joins[0]) {
