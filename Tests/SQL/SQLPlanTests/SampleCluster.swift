@@ -140,6 +140,7 @@ final class SampleCluster {
             switch slot {
             case .source(let index): source[index]
             case .value(let parameter): try value(parameter.bound(parameters))
+            case .computed(let parameter): try value(parameter.bound(Array(source)))
             }
           })
       }
