@@ -177,7 +177,12 @@ struct Paging {
       (rows.body, rows.columns) = (.select(select), Query(select).columns)
     }
     func marker(_ call: TypedExpression) -> Query {
-      Query(Select(targets: rows.columns.map { .constant(.null, $0.type) }, from: [], condition: call))
+      // SQLite expects as many rows of this union as of its last operand, and indexes no joined subquery for a few. It takes two
+      // functions of one row for 625 rows.
+      let from = (0..<(query.limit == nil ? 2 : 0)).map { _ in
+        FromNode.relation(rangeTable.add(perRow: [.constant(.null, .int8)]))
+      }
+      return Query(Select(targets: rows.columns.map { .constant(.null, $0.type) }, from: from, condition: call))
     }
     let output = rangeTable.addOutput(rows.columns)
     func union(_ left: Query, _ right: Query) -> Query {
