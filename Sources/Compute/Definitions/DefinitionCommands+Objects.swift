@@ -145,19 +145,22 @@ extension DefinitionCommands {
     return [.createView(draft, orReplace: statement.orReplace)] + options + rewrites
   }
 
-  /// The view that `SELECT mysql.query('…')` stands for, which is how `kunlog log schema` writes one of MySQL's dialect.
+  /// The view that `SELECT mysql.query('…')` stands for, which is how scripts and dumps write one of MySQL's dialect.
+  /// Further arguments name its columns.
   private static func unwrapped(_ view: CreateViewStatement) throws(SQLError) -> CreateViewStatement? {
     guard case .select(let core) = view.query.body, core.targets.count == 1,
       view.query == SelectStatement(body: .select(SelectCore(targets: core.targets))),
-      case .function(let call) = core.targets[0].expression, call.name == ["mysql", "query"], call.arguments.count == 1,
-      case .constant(.string(let stored), _) = call.arguments[0]
+      case .function(let call) = core.targets[0].expression, call.name == ["mysql", "query"]
     else { return nil }
+    let texts = call.arguments.compactMap { if case .constant(.string(let text), _) = $0 { text } else { nil } }
+    guard texts.count == call.arguments.count, let stored = texts.first else { return nil }
     let parsed = try CatalogText.parse(stored)
     guard parsed.count == 1, case .select(let query) = parsed[0].statement else {
       throw SQLError(.syntaxError, "the argument of mysql.query must be one query")
     }
     var view = view
     (view.query, view.queryText) = (query, stored)
+    if view.columnNames.isEmpty { view.columnNames = Array(texts.dropFirst()) }
     return view
   }
 

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLParser
 import SQLPlan
 import SQLTypes
 
@@ -18,8 +19,13 @@ struct DefinitionText: CatalogPart {
 
   /// `pg_get_viewdef`.
   func definition(of view: ViewDefinition, isPretty: Bool = false) -> String {
-    (reader.query(view, isPretty: isPretty) ?? " " + RegisteredNames.text(view.query, names))
-      + ";"
+    if let query = reader.query(view, isPretty: isPretty) { return query + ";" }
+    guard MySQLParser.isView(view.query), objects.session.isDumping else {
+      return " \(RegisteredNames.text(view.query, names));"
+    }
+    // A restore would read the text in PostgreSQL's dialect. pg_dump writes no list of columns.
+    let arguments = ([view.query] + view.columns.map(\.name)).map { Quoting.literal($0) }
+    return " SELECT mysql.query(\(arguments.joined(separator: ", ")));"
   }
 
   /// The same for a materialized view, whose columns are those of its table.

@@ -454,10 +454,14 @@ def declarations_in_both_dialects() -> None:
     with pg.cursor().copy("COPY graded (id, grade, n) FROM STDIN") as copy:
         copy.write_row((5, "z*/", 2**64 - 1))
     same(ask(pg, "INSERT INTO graded (n) VALUES (7) RETURNING id"), [(6,)])
+    ask(my, "CREATE VIEW graded_halves (half, word) AS SELECT id / 2, concat(grade, NULL) FROM graded ORDER BY grade LIMIT 0, 1")
     dump = subprocess.run(["pg_dump", "--table=graded*", url], capture_output=True, check=True).stdout
+    ask(my, "DROP VIEW graded_halves")
     ask(my, "DROP TABLE graded")
     subprocess.run(["psql", "--set=ON_ERROR_STOP=1", url], input=dump, stdout=subprocess.DEVNULL, check=True)
     same(ask(my, "SELECT *, twice FROM graded ORDER BY grade, id"), [(5, "z*/", 2**64 - 1, 2), (1, "a%", 0, 4), (6, "a%", 7, 4)])
+    same(ask(pg, "SELECT half::text, word FROM graded_halves"), [("2.5000", None)])
+    ask(my, "DROP VIEW graded_halves")
     ask(my, "DROP TABLE graded")
 
 
