@@ -65,6 +65,7 @@ extension Call {
         // The values of USING bring no collations along.
         statement.variables?.callCollation = nil
         statement.variables?.declaredCollations = [:]
+        statement.variables?.types = values.map { $0.type.with(collation: nil) }
         return statement
       }
     }

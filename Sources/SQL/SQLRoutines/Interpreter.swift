@@ -74,7 +74,8 @@ package final class Interpreter {
       return argument.isInput ? inputs.popFirst() : function.isProcedural ? Value(.null, type ?? .text) : nil
     }
     let call = Call(routine, values + (function.isMySQL ? [] : [Value(.null, types[0])]), result: types[0], self)
-    call.collation = collation
+    // CREATE FUNCTION has fixed the collations in a body with RETURN or BEGIN ATOMIC.
+    if function.traits["body"] == nil { call.collation = collation }
     let value = try call.run()
     return asSet ? .text(ArrayText.text(function.returnsSet ? call.set : [value.storedText])) : value.stored
   }
