@@ -45,7 +45,7 @@ extension LocalConnection: RoutineHost {
     return answer
   }
 
-  var firstReadings: FirstReadings? { context?.functions?.firstReadings }
+  func withFirstReadings(_ body: (inout FirstReadings) -> Void) { context?.functions?.withFirstReadings(body) }
 
   func check() throws(SQLError) {
     if interruptFlag.isRaised { throw SQLError(.queryCanceled, "canceling statement due to user request") }

@@ -123,7 +123,7 @@ package protocol LocalSessionFunctions: Sendable {
   func lastValue() throws(SQLError) -> Int64
   /// `txid_current()` has returned it.
   func noteShown(transactionNumber: Int64)
-  var firstReadings: FirstReadings { get }
+  func withFirstReadings(_ body: (inout FirstReadings) -> Void)
   func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64
   /// One of the functions for advisory locks, by its name. Whether the lock was taken, or released.
   func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool

@@ -248,7 +248,7 @@ package struct SettingCommands {
   }
 
   private func discard(_ target: String) throws(SQLError) -> StatementResult {
-    if target == "all" || target == "plans" { session.functions.firstReadings.discard() }
+    if target == "all" || target == "plans" { session.functions.withFirstReadings { $0 = .init() } }
     switch target {
     case "all":
       if session.transaction?.isBlock == true {

@@ -2,11 +2,10 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
-import Synchronization
 
 /// PL/pgSQL plans a statement when a session first runs it, so its date and time literals keep the settings of that moment. Plans
 /// are shared between sessions here, so each session records those settings. They hold until PostgreSQL would plan again.
-package final class FirstReadings: Sendable {
+package struct FirstReadings: Sendable {
   private struct Key: Hashable {
     var routine: ObjectID
     /// A trigger's function is planned for each table.
@@ -21,26 +20,23 @@ package final class FirstReadings: Sendable {
     var tables: [(id: ObjectID, version: UInt64?)]
   }
 
-  private let readings = Mutex<[Key: Reading]>([:])
+  private var readings: [Key: Reading] = [:]
 
   package init() {}
 
-  /// DISCARD PLANS.
-  package func discard() { readings.withLock { $0 = [:] } }
-
   /// nil if the present settings apply.
-  func settings(for sql: Program.SQL, of function: FunctionDefinition, on table: ObjectID?, _ planner: Planner)
+  mutating func settings(for sql: Program.SQL, of function: FunctionDefinition, on table: ObjectID?, _ planner: Planner)
     -> LiteralSettings?
   {
     let (image, path, present) = (planner.image, planner.session.searchPath, LiteralSettings(planner.session))
     let key = Key(routine: function.id, table: table, statement: sql.number)
-    if let first = readings.withLock({ $0[key] }), first.searchPath == path, first.body == function.body,
+    if let first = readings[key], first.searchPath == path, first.body == function.body,
       first.tables.allSatisfy({ image.tables[$0.id]?.version == $0.version })
     {
       return first.settings == present ? nil : first.settings
     }
     let tables = Mentions(sql.text, in: image).relations.map { ($0, image.tables[$0]?.version) }
-    readings.withLock { $0[key] = Reading(settings: present, searchPath: path, body: function.body, tables: tables) }
+    readings[key] = Reading(settings: present, searchPath: path, body: function.body, tables: tables)
     return nil
   }
 
@@ -56,7 +52,11 @@ extension Call {
   /// nil if the present settings apply.
   func literalSettings(of sql: Program.SQL) -> LiteralSettings? {
     guard routine.mayHaveTimeLiterals(sql) else { return nil }
-    return (routine.readingsOfBlock ?? host.firstReadings)?.settings(
-      for: sql, of: routine.function, on: mysql.table, interpreter.planner)
+    var settings: LiteralSettings?
+    func read(_ readings: inout FirstReadings) {
+      settings = readings.settings(for: sql, of: routine.function, on: mysql.table, interpreter.planner)
+    }
+    if routine.function.id.rawValue == 0 { read(&routine.readingsOfBlock) } else { host.withFirstReadings(read) }
+    return settings
   }
 }

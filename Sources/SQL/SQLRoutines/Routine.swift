@@ -26,7 +26,7 @@ final class Routine {
   /// By the number of the expression.
   private var timeLiterals: [Bool?]
   /// The plans of DO end with it.
-  let readingsOfBlock: FirstReadings?
+  var readingsOfBlock = FirstReadings()
   /// Of a stored program of MySQL's dialect: how values are made to fit each variable, and the result.
   let fits: [ColumnFit?]
   let declaredTypes: [MySQLType?]
@@ -52,7 +52,6 @@ final class Routine {
     resultFit = stored?.definition.result.map { program.fit($0, function.name + "()") }
     plans = Array(repeating: [], count: program.sqlCount)
     timeLiterals = plans.map { _ in nil }
-    readingsOfBlock = function.id.rawValue == 0 ? FirstReadings() : nil
     hasBackslash = !function.isMySQL && function.traits["body"] == nil && function.body.contains("\\")
     inheritsConflict = !function.isMySQL && function.isProcedural && !program.words.contains("variable_conflict")
   }

@@ -14,8 +14,8 @@ package protocol RoutineHost: AnyObject {
   func ask(_ request: RoutineRequest) throws(SQLError) -> RoutineAnswer
   /// Throws if the statement is being stopped.
   func check() throws(SQLError)
-  /// nil without a session.
-  var firstReadings: FirstReadings? { get }
+  /// Does nothing without a session.
+  func withFirstReadings(_ body: (inout FirstReadings) -> Void)
 }
 
 /// What only the session can do.

@@ -16,8 +16,10 @@ final class SessionFunctions: LocalSessionFunctions {
   /// Other threads only pass it on to the loop, which alone uses the session.
   /// The session clears it when it goes; a weak reference would slow down every retain of the session.
   nonisolated(unsafe) unowned var session: ComputeSession?
-  let firstReadings = FirstReadings()
+  private let firstReadings = Mutex(FirstReadings())
   private let shownTransaction = Atomic<Int64>(0)
+
+  func withFirstReadings(_ body: (inout FirstReadings) -> Void) { firstReadings.withLock { body(&$0) } }
 
   func noteShown(transactionNumber: Int64) { shownTransaction.store(transactionNumber, ordering: .relaxed) }
 
