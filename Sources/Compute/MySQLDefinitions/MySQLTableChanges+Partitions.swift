@@ -106,7 +106,7 @@ extension MySQLTableChanges {
   private func create(_ partition: CreateTableStatement) async throws(SQLError) {
     do { try await definitions.run(.createTable(partition)) } catch {
       // Its bound overlaps another, or is empty.
-      guard error.sqlState == .invalidObjectDefinition, partition.partitionBy == nil else { throw error }
+      guard error.sqlState == .invalidObjectDefinition else { throw error }
       throw SQLError(mysql: table.partitioning?.strategy == .list ? 1495 : 1493, error.message)
     }
     // This dialect cannot set it, and a published partition without a key would refuse updates.

@@ -116,9 +116,8 @@ extension WriteAnalyzer {
     return implicitDefault(index, seen)
   }
 
-  /// SET in MySQL's dialect: each value sees those assigned before it, except in a join and with SIMULTANEOUS_ASSIGNMENT.
-  func mysqlAssignments(_ items: [Assignment], _ table: TableDefinition, _ scope: Scope, isJoined: Bool)
-    throws(SQLError) -> [Int:
+  /// SET in MySQL's dialect: each value sees those assigned before it, except with SIMULTANEOUS_ASSIGNMENT.
+  func mysqlAssignments(_ items: [Assignment], _ table: TableDefinition, _ scope: Scope) throws(SQLError) -> [Int:
     TypedExpression]
   {
     var values: [Int: TypedExpression] = [:]
@@ -127,7 +126,7 @@ extension WriteAnalyzer {
       let index = try targetColumn(item.targets[0], table)
       let value = try assignedValue(item.value, index, table, scope, at: -1)
       if mysql?.contains(.simultaneousAssignment) != true {
-        values[index] = isJoined ? value : value.replacingColumns(of: relation, values)
+        values[index] = value.replacingColumns(of: relation, values)
       } else if values.updateValue(value, forKey: index) != nil {
         throw SQLError(
           mysql: 4140, "Column '\(table.columns[index].name)' cannot be changed more than once in one statement")

@@ -336,9 +336,7 @@ final class RowwisePlanner {
     for (column, place) in zip(target.named.columns, target.places) where isHeir {
       if let place { written.columns[place] = column }
     }
-    for (column, value) in try analyzer.writes.assignments(
-      items, written, scope, generates: false, isJoined: !joined.isEmpty)
-    {
+    for (column, value) in try analyzer.writes.assignments(items, written, scope, generates: false) {
       action.values[column] = value
     }
     require(.update, assigned)

@@ -196,11 +196,6 @@ SELECT * FROM swapped;
 --> 2 | 4 | 3
 --> 3 | NULL | 0
 
--- In a join, SET always reads the old row.
-SET sql_mode = '';
-UPDATE swapped JOIN (SELECT 1 AS id) one USING (id) SET a = b, b = a;
-SELECT * FROM swapped WHERE id = 1;
-
 -- CONCAT stops at NULL.
 SET @n = 0;
 --> OK

@@ -139,7 +139,7 @@ struct WriteAnalyzer: AnalyzerPart {
 
   /// `SET a = …, (b, c) = (…)`: values by column index, in the order of the columns.
   func assignments(
-    _ items: [Assignment], _ table: TableDefinition, _ scope: Scope, generates: Bool = true, isJoined: Bool = false
+    _ items: [Assignment], _ table: TableDefinition, _ scope: Scope, generates: Bool = true
   ) throws(SQLError) -> [(column: Int, value: TypedExpression)] {
     let outer = analyzer.clause
     analyzer.clause = .updateSource
@@ -148,9 +148,7 @@ struct WriteAnalyzer: AnalyzerPart {
       analyzer.require(
         .update, on: relation, columns: items.flatMap(\.targets).compactMap { try? targetColumn($0, table) })
     }
-    var values =
-      try mysql == nil
-      ? postgresAssignments(items, table, scope) : mysqlAssignments(items, table, scope, isJoined: isJoined)
+    var values = try mysql == nil ? postgresAssignments(items, table, scope) : mysqlAssignments(items, table, scope)
     try addUpdateTimes(to: &values, table, scope)
     if generates, case .column(let relation, _, _)? = scope.items.first?.columns.first?.expression {
       try addGenerated(to: &values, table, relation: relation)
