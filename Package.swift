@@ -173,7 +173,7 @@ let package = Package(
         target("SQLTypes", ["BinaryCoding"]),
         target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
         target("RareFunctions", ["SQLTypes"], optimizedForSize),
-        target("RareMySQL", ["COpenSSL", "CZlib", "MySQLValues", "SQLTypes"], unoptimized),
+        target("RareMySQL", ["MySQLValues", "SQLTypes"], unoptimized),
         target("StreamFormats", ["SQLTypes"], optimizedForSize),
         tests("SQLTypesTests", ["SQLTypes"]),
         tests("StreamFormatsTests", ["SQLTypes", "StreamFormats", "TestChance"]),
@@ -273,7 +273,7 @@ let package = Package(
           "SQLite",
           [
             "MySQLValues", "RareFunctions", "RareMySQL", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CPCRE2",
-            "CSQLite",
+            "COpenSSL", "CSQLite", "CZlib",
           ]),
         target(
           "SQLRoutines", ["Metadata", "MySQLParser", "MySQLValues", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),

@@ -4,7 +4,7 @@ import SQLTypes
 /// MySQL's less used functions, from feature level 25 on. SQLite calls them through `mysql_rare`.
 package enum RareMySQLFunctions {
   package static let all =
-    XMLFunctions.all + DynamicColumnFunctions.all + EncodingFunctions.all + TextFormFunctions.all + written
+    XMLFunctions.all + DynamicColumnFunctions.all + TextFormFunctions.all + written
   private static let byName = Dictionary(grouping: all, by: \.name)
 
   /// The forms of a function; nil if there is none of this name.
@@ -19,9 +19,14 @@ package enum RareMySQLFunctions {
     return try function.call(values, context)
   }
 
-  /// The last argument of a regular expression's function is its `RegexFlags`.
+  /// Those that need a C library. The last argument of a regular expression's function is its `RegexFlags`.
   private static let written = MySQLFunction.table(
     """
+    aes_encrypt bb>b mysql_aes_encrypt($1, $2)
+    aes_decrypt bb>b mysql_aes_decrypt($1, $2)
+    compress b>b mysql_compress($1)
+    uncompress b>b mysql_uncompress($1)
+    uncompressed_length b>i mysql_uncompressed_length($1)
     _regexp cssi>i mysql_pcre('like', $1, $2, $3, '', $4)
     _regexp_like cssi>i mysql_pcre('like', $1, $2, $3, '', $4)
     _regexp_replace csssi>s mysql_pcre('replace', $1, $2, $3, $4, $5)

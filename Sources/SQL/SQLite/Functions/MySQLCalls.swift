@@ -5,7 +5,7 @@ import SQLTypes
 /// MySQL's functions, which are called by their name as the first argument: each connection registers four, not hundreds.
 enum MySQLCalls {
   static let all =
-    [SeededRandom.function, rare] + MySQLRegexFunctions.all
+    [SeededRandom.function, rare] + MySQLRegexFunctions.all + MySQLEncodingFunctions.all
     + ["mysql_call", "mysql_brief", "mysql_local"].map { name in
       ScalarFunction(name, -1, isStrict: false) { arguments, session throws(SQLError) in
         try MySQLFunction.call(

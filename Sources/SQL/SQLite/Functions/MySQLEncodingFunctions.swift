@@ -3,30 +3,30 @@ import CZlib
 import MySQLValues
 import SQLTypes
 
-/// Encryption and compression.
-enum EncodingFunctions {
+/// MySQL's functions of encryption and compression, from feature level 25 on.
+enum MySQLEncodingFunctions {
   /// MariaDB's default `max_allowed_packet`.
   private static let maximumUncompressedBytes = 16 << 20
 
-  static let all: [MySQLFunction] = [
-    MySQLFunction("aes_encrypt", "bb>b") { a in aes(a.bytes(0), key: a.bytes(1), encrypts: true) },
-    MySQLFunction("aes_decrypt", "bb>b") { a in aes(a.bytes(0), key: a.bytes(1), encrypts: false) },
+  static let all: [ScalarFunction] = [
+    ScalarFunction("mysql_aes_encrypt", 2) { a, _ in aes(a.blob(0), key: a.blob(1), encrypts: true) },
+    ScalarFunction("mysql_aes_decrypt", 2) { a, _ in aes(a.blob(0), key: a.blob(1), encrypts: false) },
     // The length in four bytes, zlib's stream, and a point if the stream ends with a blank.
-    MySQLFunction("compress", "b>b") { a throws(SQLError) in
-      let bytes = a.bytes(0)
+    ScalarFunction("mysql_compress", 1) { a, _ throws(SQLError) in
+      let bytes = a.blob(0)
       if bytes.isEmpty { return a[0] }
       var length = compressBound(uLong(bytes.count))
       var stream = [UInt8](repeating: 0, count: Int(length))
       guard compress(&stream, &length, bytes, uLong(bytes.count)) == Z_OK else {
         throw SQLError(.outOfMemory, "ZLIB: Not enough memory")
       }
-      let result = littleEndian(bytes.count, width: 4) + stream.prefix(Int(length))
+      let result = withUnsafeBytes(of: UInt32(bytes.count).littleEndian) { [UInt8]($0) } + stream.prefix(Int(length))
       return .blob(result.last == 0x20 ? result + [0x2e] : result)
     },
-    MySQLFunction("uncompress", "b>b") { a throws(SQLError) in
-      guard let expected = uncompressedLength(a) else { return .null }
-      if a.bytes(0).isEmpty { return a[0] }
-      let stream = Array(a.bytes(0).dropFirst(4))
+    ScalarFunction("mysql_uncompress", 1) { a, session throws(SQLError) in
+      guard let expected = uncompressedLength(a.blob(0), session) else { return .null }
+      if a.blob(0).isEmpty { return a[0] }
+      let stream = Array(a.blob(0).dropFirst(4))
       var length = uLong(min(expected, maximumUncompressedBytes))
       var bytes = [UInt8](repeating: 0, count: Int(length))
       switch uncompress(&bytes, &length, stream, uLong(stream.count)) {
@@ -34,18 +34,22 @@ enum EncodingFunctions {
       case Z_BUF_ERROR where expected > maximumUncompressedBytes:
         throw SQLError(mysql: 1256, "Uncompressed data size too large; the maximum size is \(maximumUncompressedBytes)")
       default:
-        a.context.warn?(corrupted)
+        session.conversion.warn?(corrupted)
         return .null
       }
     },
-    MySQLFunction("uncompressed_length", "b>i") { a in uncompressedLength(a).map { .integer(Int64($0)) } ?? .null },
+    ScalarFunction("mysql_uncompressed_length", 1) { a, session in
+      uncompressedLength(a.blob(0), session).map { .integer(Int64($0)) } ?? .null
+    },
   ]
 
   private static let corrupted = SQLError(mysql: 1259, "ZLIB: Input data corrupted")
 
-  private static func uncompressedLength(_ a: MySQLArguments) -> Int? {
-    guard (1...4).contains(a.bytes(0).count) else { return Int(a.bytes(0).prefix(4).littleEndian & 0x3fff_ffff) }
-    a.context.warn?(corrupted)
+  private static func uncompressedLength(_ bytes: [UInt8], _ session: SessionContext) -> Int? {
+    guard (1...4).contains(bytes.count) else {
+      return bytes.prefix(4).reversed().reduce(0) { $0 << 8 | Int($1) } & 0x3fff_ffff
+    }
+    session.conversion.warn?(corrupted)
     return nil
   }
 
