@@ -51,6 +51,16 @@ struct ExpressionConditions: AnalyzerPart {
     return if case .call(let call) = value, call.signature.name == Self.checkedDivisor { inner + 1 } else { inner }
   }
 
+  /// In a program, a number can end in any white space, and an empty TEXT variable is the double 0.
+  func tolerated(_ value: TypedExpression, as target: SQLType) -> TypedExpression {
+    guard analyzer.mysql?.contains(.assigns) == true, value.literal == nil else { return value }
+    var sql = "rtrim($1, char(9, 10, 11, 12, 13, 32))"
+    if case .parameter = value, value.type.oid == SQLType.text.oid, target == .float8 || target == .bool {
+      sql = "(CASE length($1) WHEN 0 THEN '0' ELSE \(sql) END)"
+    }
+    return typing.call("tolerated", [value], .text, .inline(sql))
+  }
+
   /// Warns unless the whole text is a number of this kind.
   func numericText(_ value: TypedExpression, kind: String) throws(SQLError) -> TypedExpression {
     if let text = value.literal, (try? MySQLFunction.call("_numeric_text", [text, .text(kind)], .standard)) != nil {

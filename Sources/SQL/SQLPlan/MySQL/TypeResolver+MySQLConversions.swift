@@ -63,8 +63,10 @@ extension TypeResolver {
       try labelNumber(value) == nil
     else { return value }
     let kind = target.base == .int8 ? "INTEGER" : target == .float8 ? "DOUBLE" : "DECIMAL"
-    guard isStrict else { return try ExpressionConditions(analyzer: analyzer).numericText(value, kind: kind) }
-    return try apply("_numeric_text", [resolveUnknown(value), .text(kind)], .text)
+    let conditions = ExpressionConditions(analyzer: analyzer)
+    let text = conditions.tolerated(value, as: target)
+    guard isStrict else { return try conditions.numericText(text, kind: kind) }
+    return try apply("_numeric_text", [resolveUnknown(text), .text(kind)], .text)
   }
 
   /// See `MySQLMode.allowInvalidDates`.

@@ -120,8 +120,9 @@ extension Call {
         throw SQLError(
           mysql: 1422, "This statement needs a procedure that MySQL's client has called: \(text.prefix(80))")
       }
+      // As in MariaDB, an ENUM or SET becomes a string there.
       let values = names.flatMap(namedValues).map {
-        (ExactText($0), (value: MySQLValue($1.stored, $1.type), declared: $2))
+        (ExactText($0), (value: MySQLValue($1.stored, $1.type), declared: $2?.labels.isEmpty == true ? $2 : nil))
       }
       let answer = try ask(topLevel(.text(text, Dictionary(values) { $1 })))
       rowCount = answer.count
