@@ -12,7 +12,7 @@ private let statements = """
   comment | SELECT /* a | the comment is not closed
   text | SELECT a~ | Invalid utf8mb4 character string outside of quotes. SET NAMES tells the server another character set
   string | SELECT _utf8mb4 x'ff' | Invalid utf8mb4 character string: 'FF'
-  unary | CREATE VIEW v AS SELECT NOT 1 | under HIGH_NOT_PRECEDENCE
+  unary | CREATE VIEW v AS SELECT NOT 1 | NOT in a definition under HIGH_NOT_PRECEDENCE
   documentPath | SELECT * FROM JSON_TABLE('1', 'a' COLUMNS (n FOR ORDINALITY)) j | Syntax error in JSON path 'a'
   call | SELECT _f(1) | function _f does not exist
   element | CREATE TABLE t (a int, SPATIAL KEY (a)) | a spatial index

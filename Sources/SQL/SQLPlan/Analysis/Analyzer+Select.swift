@@ -87,13 +87,18 @@ extension Analyzer {
     {
       query.orderBy = GroupingSets.totalsLast(orderBy, keys: groupBy)
     }
-    if orderBy.isEmpty, statement.limit != nil || statement.locking.isEmpty && !scope.hasOuterItems {
-      query.orderBy = MatchRanks(analyzer: self).order(of: select)
-    }
-    if mysql != nil, query.orderBy.isEmpty {
-      query.orderBy = try QueryForms(analyzer: self, scope: scope).orderOfGroups(select)
-    }
+    if orderBy.isEmpty { query.orderBy = try implicitOrder(of: select, statement, scope) }
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
+  }
+
+  /// The order that MySQL's MATCH or GROUP BY gives to a query without ORDER BY.
+  private func implicitOrder(of select: Select, _ statement: SelectStatement, _ scope: Scope) throws(SQLError)
+    -> [SortKey]
+  {
+    let mayRank = statement.limit != nil || statement.locking.isEmpty && !scope.hasOuterItems
+    let ranks = mayRank ? MatchRanks(analyzer: self).order(of: select) : []
+    guard mysql != nil, ranks.isEmpty else { return ranks }
+    return try QueryForms(analyzer: self, scope: scope).orderOfGroups(select)
   }
 
   private func havingCondition(_ core: SelectCore, _ scope: Scope) throws(SQLError) -> TypedExpression? {
