@@ -11,7 +11,8 @@ SELECT id = NULL FROM item;
 SET transform_null_equals = on;
 --> SET
 SELECT id = NULL FROM item;
---> ERROR 0A000: "= NULL" with transform_null_equals is not supported
+--> [?column? bool]
+--> f
 CREATE VIEW later AS SELECT NULL = id AS same FROM item;
 --> ERROR 0A000: "= NULL" with transform_null_equals is not supported
 ALTER TABLE item ADD CHECK (NOT id = NULL);
@@ -19,7 +20,7 @@ ALTER TABLE item ADD CHECK (NOT id = NULL);
 CREATE INDEX ON item (id) WHERE price = NULL;
 --> ERROR 0A000: "= NULL" with transform_null_equals is not supported
 DO 'BEGIN IF 1 = NULL THEN END IF; END';
---> ERROR 0A000: "= NULL" with transform_null_equals is not supported
+--> DO
 SELECT same, 1 = NULL::int, 1 <> NULL, 1 IN (NULL), CASE 1 WHEN NULL THEN 2 END FROM compared;
 --> [same bool | ?column? bool | ?column? bool | ?column? bool | case int4]
 --> NULL | NULL | NULL | NULL | NULL
@@ -66,9 +67,14 @@ COPY item (id, price) TO STDOUT;
 --> "2\x09-$2,000.00"
 --> COPY 2
 SELECT price::numeric FROM item WHERE price = '-2000';
+--> [price numeric]
+--> -2000.00
 SELECT set_config('DateStyle', 'German', true), (date '2024-05-01' + id)::text FROM item;
+--> ERROR 0A000: changing "datestyle" is not supported while a condition of a running statement or cursor reads it
 CREATE FUNCTION eastern() RETURNS int LANGUAGE plpgsql AS $$ BEGIN SET LOCAL TimeZone = 'Asia/Tokyo'; RETURN 1; END $$;
-SELECT eastern() FROM item WHERE (date '2024-05-01' + id)::timestamptz::text LIKE '%+00';
+--> CREATE FUNCTION
+SELECT eastern() FROM item WHERE (date '2024-05-01' + id)::timestamptz > '2024-01-01';
+--> ERROR 0A000: changing "timezone" is not supported while a condition of a running statement or cursor reads it
 SET standard_conforming_strings = off;
 --> SET
 DO $$BEGIN PERFORM '\n'; END$$;

@@ -62,7 +62,10 @@ EXECUTE inferred ('a    ', 'a ');
 --> [?column? bool | ?column? char | bpchar char]
 --> t | "a    " | "a "
 PREPARE parted AS WITH found AS (UPDATE code SET id = id WHERE fixed = $1 RETURNING id) SELECT $1, id FROM found;
+--> PREPARE
 EXECUTE parted ('a ');
+--> [?column? char | id int4]
+--> "a " | 1
 INSERT INTO usage VALUES (1, 'a', 'a');
 --> INSERT 0 1
 UPDATE code SET fixed = 'b', free = 'b ';

@@ -212,9 +212,24 @@ SELECT 'a'::varchar IS DISTINCT FROM 'A';
 --> [?column? bool]
 --> f
 CREATE TABLE spelling (id int PRIMARY KEY, word varchar, words varchar[]);
+--> CREATE TABLE
 INSERT INTO spelling VALUES (1, 'a', '{A,b}'), (2, 'A', '{b,NULL}'), (3, NULL, '{}'), (4, 'c', NULL);
+--> INSERT 0 4
 SELECT id, word = ANY (words), word = ALL (words), word = ANY ('{A}'), word IN (SELECT word FROM spelling WHERE id = 2), nullif(word, 'A'),
   CASE word WHEN 'A' THEN 1 END, word IS NOT DISTINCT FROM 'A' FROM spelling;
+--> [id int4 | ?column? bool | ?column? bool | ?column? bool | ?column? bool | nullif varchar | case int4 | ?column? bool]
+--> 1 | t | f | t | t | NULL | 1 | t
+--> 2 | NULL | f | t | t | NULL | 1 | t
+--> 3 | f | t | NULL | NULL | NULL | NULL | f
+--> 4 | NULL | NULL | f | f | c | NULL | f
 SELECT a.id, b.id FROM spelling a JOIN spelling b USING (word);
+--> [id int4 | id int4]
+--> 1 | 1
+--> 1 | 2
+--> 2 | 1
+--> 2 | 2
+--> 4 | 4
 CREATE VIEW spelled AS SELECT word IN ('A', 'B') FROM spelling;
+--> CREATE VIEW
 -- differs: a definition's text has no place for the operator's schema
+--< ERROR 0A000: the user-defined operator = in this kind of expression is not supported
