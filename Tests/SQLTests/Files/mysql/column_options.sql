@@ -52,11 +52,19 @@ DELETE FROM hidden WHERE id = 1 RETURNING *;
 ALTER TABLE hidden ADD e int NOT NULL INVISIBLE;
 --> ERROR 4108 HY000: Invisible column `e` must have a default value
 CREATE VIEW later AS SELECT * FROM hidden;
+--> OK
 INSERT INTO later VALUES (30, 20);
+--> OK, 1 affected, id 3
 UPDATE later SET c = 31 WHERE b = 20;
+--> OK, 1 affected
 ALTER TABLE hidden ADD f int;
+--> OK
 UPDATE shown SET a = 10 WHERE c = 31;
+--> OK, 1 affected
 SELECT id, a, b, c FROM hidden;
+--> [id int | a int | b int | c int]
+--> 2 | 1 | 7 | 2
+--> 3 | 10 | 20 | 31
 CREATE TABLE blind (a int INVISIBLE);
 --> ERROR 1113 42000: A table must have at least 1 column
 
@@ -111,8 +119,12 @@ SELECT *, DEFAULT(b) AS standard FROM derived;
 --> 3 | 2 | 7 | 7! | 50 | 6 | 52
 --> 5 | 6 | 11 | 11! | 5 | 18 | 11
 CREATE TABLE copied SELECT b FROM derived;
+--> OK, 7 affected
 CREATE VIEW bases AS SELECT base FROM derived;
+--> OK
 SELECT DEFAULT(base) AS standard FROM bases LIMIT 1;
+--> [standard int]
+--> 1
 CREATE TABLE circle (a int DEFAULT (b), b int DEFAULT (a));
 --> ERROR 4029 01000: Expression for field `a` is referring to uninitialized field `b`
 

@@ -18,6 +18,7 @@ SELECT * FROM office WHERE floor > 4 OR floor IS NULL;
 --> 5 | NULL
 --> NULL | Oslo
 ALTER TABLE office ADD PARTITION (PARTITION again VALUES IN ((1, 'oslo')));
+--> ERROR 1495 HY000: Multiple definition of same constant in list partitioning
 ALTER TABLE office ADD PARTITION (PARTITION rest DEFAULT);
 --> OK
 UPDATE office SET floor = 2 WHERE city = 'Rome';
