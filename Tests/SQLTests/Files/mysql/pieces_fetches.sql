@@ -100,3 +100,12 @@ SELECT * FROM (SELECT b.author FROM post a LEFT JOIN (SELECT title, author FROM 
 --> [author int]
 --> 1596
 --> 3
+-- A condition excludes a branch only if the collation tells its constant apart.
+SELECT * FROM (SELECT 'post' AS t, id FROM post UNION ALL SELECT 'author', id FROM author) u WHERE t = 'AUTHOR ' AND id < 2;
+--> [t text | id int]
+--> author | 0
+--> author | 1
+-- The ties of a join with a union have one order, whether or not its tables are split.
+SELECT u.n FROM (SELECT author, id + 2000 AS n FROM post UNION ALL SELECT id, id FROM author) u JOIN author a ON a.id = u.author ORDER BY a.id LIMIT 1;
+--> [n int]
+--> 0

@@ -198,3 +198,62 @@ CREATE VIEW cubed AS SELECT count(*) AS n FROM post WHERE id < 3 GROUP BY CUBE (
 SELECT count(*), sum(n) FROM cubed;
 --> [count int8 | sum numeric]
 --> 126 | 128
+-- Later parts of a FULL JOIN or a union are fetched only as far as they are read.
+SELECT short('SELECT p.id FROM (SELECT * FROM post WHERE id < 9) p FULL JOIN author a ON a.id = p.author WHERE p.id IS NULL LIMIT 2');
+--> [short text]
+--> ()()
+SELECT short('SELECT 1 FROM (SELECT * FROM post WHERE id < 9) p FULL JOIN author a ON a.id = p.author LIMIT 2 OFFSET 9');
+--> [short text]
+--> (1)(1)
+SELECT short('SELECT 1 FROM post p JOIN author a ON a.id = p.author UNION ALL SELECT count(*) FROM post JOIN author ON karma = author LIMIT 2');
+--> [short text]
+--> (1)(1)
+SELECT p.id FROM post p JOIN author a ON a.id = p.author WHERE p.id > 1498 UNION ALL SELECT count(*) FROM post JOIN author ON karma = author LIMIT 5;
+--> [id int8]
+--> 1499
+--> 1500
+-- Conditions exclude grouping sets and branches.
+SELECT short('SELECT id, topic, count(*) FROM post GROUP BY GROUPING SETS (id, topic, ()) HAVING topic = 7');
+--> [short text]
+--> (,7,3)
+SELECT short('SELECT id, count(*) > 0 FROM post GROUP BY ROLLUP (topic, id) HAVING grouping(id) = 1 LIMIT 2');
+--> [short text]
+--> (,t)(,t)
+SELECT short('SELECT id, count(*) > 0 FROM post GROUP BY ROLLUP (topic, id) HAVING id IS NULL LIMIT 2');
+--> [short text]
+--> (,t)(,t)
+SELECT topic, count(*) FROM post GROUP BY ROLLUP (topic) HAVING topic = 7 OR topic IS NULL;
+--> [topic int4 | count int8]
+--> 7 | 3
+--> NULL | 1500
+--> NULL | 3
+SELECT short($$SELECT * FROM (SELECT 'post' AS t, id FROM post UNION ALL SELECT 'author', id FROM author WHERE id = 4) u WHERE t = 'author'$$);
+--> [short text]
+--> (author,4)
+-- Pages end within a large partition.
+SELECT short('SELECT sum(id) OVER (PARTITION BY kind ORDER BY id ROWS BETWEEN 1 PRECEDING AND 30 FOLLOWING) FROM post ORDER BY kind, id LIMIT 2');
+--> [short text]
+--> (992)(1056)
+SELECT short('SELECT lead(id) OVER (PARTITION BY topic ORDER BY id) FROM post ORDER BY topic DESC NULLS LAST, id LIMIT 5');
+--> [short text]
+--> ()(1498)(1499)()(1495)
+SELECT short('SELECT row_number() OVER (PARTITION BY kind) FROM post LIMIT 2');
+--> [short text]
+--> (1)(2)
+-- Partners in a table without statistics.
+CREATE TABLE vote (id int PRIMARY KEY, kind int, author int) WITH (autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE INDEX ON vote (kind);
+--> CREATE INDEX
+INSERT INTO vote SELECT id, kind, author FROM post;
+--> INSERT 0 1500
+SELECT short('SELECT a.id FROM author a JOIN vote v ON v.kind = a.karma JOIN author b ON b.id = v.author WHERE a.id = 1 LIMIT 2');
+--> [short text]
+--> (1)(1)
+SELECT short('SELECT v.id, count(*) FROM vote v JOIN author a ON a.id = v.author GROUP BY 1 HAVING count(*) > 0 ORDER BY 1 LIMIT 2');
+--> [short text]
+--> (1,1)(2,1)
+-- No column of the join is read.
+SELECT count(*) FROM (SELECT 1 FROM post p FULL JOIN author a ON a.id = p.author WHERE a.id + random() < 52 LIMIT 3) j;
+--> [count int8]
+--> 3
