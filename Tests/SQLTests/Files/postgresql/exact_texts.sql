@@ -87,9 +87,9 @@ SELECT to_json(w), (w).m, to_json(u), to_json(s) FROM word w (m, n), unnest(ARRA
 SELECT (s.w).id FROM (SELECT w FROM word w (m)) s;
 --> [id int4]
 --> 1
-SELECT (w).* FROM word w (m);
---> [m int4 | name user-defined]
---> 1 | aB.cb.Ä
+SELECT (w).* FROM code w (m);
+--> [m int4 | fixed char(3) | free char]
+--> 1 | "b  " | "b   "
 -- Empty arrays have no names to look up.
 CREATE TABLE list (id int PRIMARY KEY, tables text[]);
 --> CREATE TABLE
@@ -112,7 +112,7 @@ ALTER TABLE list ADD written text DEFAULT '{list}';
 ALTER TABLE list ALTER written DROP DEFAULT, ALTER written TYPE regclass[] USING written::regclass[];
 --> ALTER TABLE
 -- differs: shards cannot look up names
---< ERROR 0A000: looking up the names of objects in ALTER COLUMN TYPE is not supported
+--< ERROR 0A000: looking up the names of objects in ALTER COLUMN TYPE is not supported; add a column, and fill it with UPDATE
 SELECT written::text FROM list;
 --> [written text]
 --> {list}

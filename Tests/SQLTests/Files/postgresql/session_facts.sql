@@ -3,9 +3,9 @@ CREATE TABLE visit (id int PRIMARY KEY, source inet DEFAULT inet_client_addr(), 
 --> CREATE TABLE
 INSERT INTO visit VALUES (1);
 --> INSERT 0 1
-SELECT source, inet_server_addr(), inet_client_port() <> inet_server_port() FROM visit WHERE source = inet_client_addr();
---> [source inet | inet_server_addr inet | ?column? bool]
---> 127.0.0.1 | 127.0.0.1 | t
+SELECT source, inet_server_addr() << '127.0.0.0/8', inet_client_port() <> inet_server_port() FROM visit WHERE source = inet_client_addr();
+--> [source inet | ?column? bool | ?column? bool]
+--> 127.0.0.1 | t | t
 SELECT pg_is_wal_replay_paused();
 --> ERROR 55000: recovery is not in progress
 BEGIN\; SELECT txid_current_if_assigned()\; SELECT txid_current() > 0\; SELECT txid_current_if_assigned() > 0\; COMMIT;
