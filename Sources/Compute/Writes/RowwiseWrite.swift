@@ -233,7 +233,12 @@ package final class RowwiseWrite {
     let width = plan.table.columns.count
     var rows = plan.conflict == nil ? given : given.map { Array($0.prefix(width)) }
     if case .rows(_, let automatic?) = plan.source {
-      if !hasMySQLTriggers { try await writes.number(&rows, automatic, bulk: bulk) }
+      if !hasMySQLTriggers {
+        let generated = bulk == nil ? rows.indices.filter { automatic.needsValue(rows[$0]) } : []
+        try await writes.number(&rows, automatic, bulk: bulk)
+        let keys = rows.map { $0[automatic.column].integerValue ?? 0 }
+        try await writes.skipUnused(after: keys, generatedAt: generated, automatic)
+      }
       for place in rows.indices where automatic.replacesZero && rows[place][automatic.column].isNull {
         rows[place][automatic.column] = .integer(0)
       }

@@ -15,8 +15,6 @@ extension WriteExecution {
     let (sequences, user) = (session.services.sequences, session.principal)
     let (id, column) = (automatic.sequence, automatic.column)
     var start = 0
-    let skipsValues = bulk == nil && rows.count > 1 && !rows.allSatisfy(automatic.needsValue)
-    let generated = skipsValues ? rows.indices.filter { automatic.needsValue(rows[$0]) } : []
     while start < rows.count {
       let isOpen = automatic.needsValue(rows[start])
       let run = rows[start...].prefix { automatic.needsValue($0) == isOpen }.indices
@@ -57,9 +55,14 @@ extension WriteExecution {
         try await refuseTaken(run.map { rows[$0][column] }, automatic)
       }
     }
-    if !generated.isEmpty {
-      try await advance(id, past: BulkValues.end(of: rows.map { $0[column].integerValue ?? 0 }, generatedAt: generated))
-    }
+  }
+
+  /// Ends a VALUES list, whose rows have these keys: see `BulkValues.end(of:generatedAt:)`.
+  func skipUnused(after keys: [Int64], generatedAt places: [Int], _ automatic: InsertPlan.AutoIncrement?)
+    async throws(SQLError)
+  {
+    guard let id = automatic?.sequence, !places.isEmpty, places.count < keys.count else { return }
+    try await advance(id, past: BulkValues.end(of: keys, generatedAt: places))
   }
 
   /// Ends an INSERT … SELECT: see `BulkValues`.

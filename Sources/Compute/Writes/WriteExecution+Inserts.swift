@@ -47,15 +47,21 @@ extension WriteExecution {
     var arbiter = InsertArbiter(plan)
     var (slices, lastRows) = try await failingAsync { () throws(SQLError) in
       var slices: [Slice] = []
+      var (keys, generated) = ([Int64](), [Int]())
       var values: [[StoredValue]] = []
       for start in stride(from: 0, to: rows.count, by: sliceRows) {
         if start > 0 { await self.nextTurn() }
         try scope.check()
         let slice = rows[start..<min(start + sliceRows, rows.count)]
         values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } })
-        if let automatic = plan.autoIncrement { try await number(&values, automatic) }
+        if let automatic = plan.autoIncrement {
+          generated += values.indices.filter { automatic.needsValue(values[$0]) }.map { start + $0 }
+          try await number(&values, automatic)
+          keys += values.map { $0[automatic.column].integerValue ?? 0 }
+        }
         slices.append(try await self.slice(plan, values, parameters, &arbiter, scope))
       }
+      try await skipUnused(after: keys, generatedAt: generated, plan.autoIncrement)
       return (slices, values)
     }
     if mayCommit, slices.count == 1,
