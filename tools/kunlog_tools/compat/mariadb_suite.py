@@ -138,7 +138,9 @@ class Comparison:
         return words
 
     def differing_tables(self, words: set[str]) -> Iterator[tuple[str, Answer, Answer]]:
-        for table in sorted(self.mariadb.names("SHOW FULL TABLES WHERE Table_type = 'BASE TABLE'")):
+        # Both servers get the statement, because it resets ROW_COUNT() and the warnings.
+        tables, _ = (session.names("SHOW FULL TABLES WHERE Table_type = 'BASE TABLE'") for session in (self.mariadb, self.kunlog))
+        for table in sorted(tables):
             if table.lower() in words - set(self.causes):
                 expected, found = (session.run(f"SELECT * FROM `{table}`") for session in (self.mariadb, self.kunlog))
                 if not expected.error and not found.has_rows_of(expected):
