@@ -36,21 +36,21 @@ extension TypeResolver {
       let bits = UInt32(truncatingIfNeeded: number)
       return .constant(.integer(isSigned ? Int64(Int32(bitPattern: bits)) : Int64(bits)), target)
     }
-    return Self.converted(value, to: target, by: implementation)
+    return value.converted(to: target, by: implementation)
   }
 
   private static let toUnsigned = FunctionImplementation.sqlite("pg_int4_to_oid")
   private static let toUnsignedArray = FunctionImplementation.inline(
     "pg_cast_array(\(SQLType.int4.oid), \(SQLType.oid.oid), $1)")
   private static let toSigned = FunctionImplementation.inline("(($1 << 32) >> 32)")
+}
 
-  private static func converted(_ value: TypedExpression, to type: SQLType, by implementation: FunctionImplementation)
-    -> TypedExpression
-  {
+extension TypedExpression {
+  fileprivate func converted(to type: SQLType, by implementation: FunctionImplementation) -> TypedExpression {
     let signature = FunctionSignature(
-      kind: .function, name: type.entry?.name ?? "cast", argumentTypes: [value.type], resultType: type,
+      kind: .function, name: type.entry?.name ?? "cast", argumentTypes: [self.type], resultType: type,
       implementation: implementation)
-    return .call(TypedExpression.Call(signature: signature, arguments: [value], type: type))
+    return .call(TypedExpression.Call(signature: signature, arguments: [self], type: type))
   }
 }
 
