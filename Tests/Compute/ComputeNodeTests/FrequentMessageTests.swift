@@ -101,7 +101,7 @@ struct FrequentMessageTests {
     let request = ShardRequest(
       shardID: ShardID(rawValue: 1), metadataIndex: 0, fragments: [], session: ShardSession(wire: .init()))
     #expect(Mirror(reflecting: fragment).children.count == 25, "compare the new field in isLike")
-    #expect(Mirror(reflecting: request).children.count == 28, "send the new field in SeriesPlan.swift")
+    #expect(Mirror(reflecting: request).children.count == 29, "send the new field in SeriesPlan.swift")
   }
 
   @Test(arguments: [false, true]) func `The messages of both phases have protobuf's bytes`(flag: Bool) throws {
