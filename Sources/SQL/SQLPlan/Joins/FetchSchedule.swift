@@ -25,6 +25,8 @@ package struct FetchSchedule {
   /// An input with more rows than these is no good start.
   static let fewRows = 1000
   private static let growth = 8
+  /// A search for less than this share of a column's values is cheaper than a scan.
+  private static let rareShare = 0.1
 
   private enum Extent: Equatable {
     case whole
@@ -50,6 +52,8 @@ package struct FetchSchedule {
     var extent = Extent.whole
     /// The rows of a trial or a prefix, until the round ends.
     var held: [Rows] = []
+    /// The keys for its further rounds, if they are too many for one.
+    var batches: ArraySlice<Keys> = []
   }
 
   private let inputs: [BoundInput]
@@ -97,9 +101,29 @@ package struct FetchSchedule {
   /// Before the first round: all rows of this input are about to be passed to `noteKeys`, so they can narrow the others.
   package mutating func expectRows(of input: Int) {
     states[input].isSelective = true
-    for link in inputs.flatMap(\.narrowing.links) where link.source == input {
-      states[input].keys[link.sourceColumn] = KeySet()
+    states[input].keys = emptyKeys(of: input, for: Array(inputs.indices))
+  }
+
+  /// A set for each column of the input that these others can use.
+  private func emptyKeys(of input: Int, for others: [Int]) -> [Int: KeySet] {
+    var sets: [Int: KeySet] = [:]
+    for other in others {
+      for link in inputs[other].narrowing.links where link.source == input {
+        var keys = sets[link.sourceColumn] ?? KeySet()
+        keys.batchedCount = max(keys.batchedCount, batchedCount(link, of: other))
+        sets[link.sourceColumn] = keys
+      }
     }
+    return sets
+  }
+
+  /// The most keys that are worth several rounds. An island may group its rows, so it needs all keys at once.
+  private func batchedCount(_ link: Narrowing.Link, of input: Int) -> Int {
+    let narrowing = inputs[input].narrowing
+    guard link.hasDisjointKeys, link.access <= .indexed, narrowing.estimate != nil, !narrowing.isIsland,
+      inputs[input].origin != nil
+    else { return 0 }
+    return Int(min(link.distinctValues * Self.rareShare, Double(Int32.max)))
   }
 
   /// If only the first rows of an input were fetched: how many rows the query must return. Else call `widen`.
@@ -128,7 +152,7 @@ package struct FetchSchedule {
     let sources = { [inputs] (input: Int) in inputs[input].narrowing.links.map(\.source).filter(pending.contains) }
     let ranks = Dictionary(uniqueKeysWithValues: pending.map { ($0, rank($0)) })
     // Waiting would gain these nothing.
-    let certain = pending.filter { ranks[$0] == .tiny || sources($0).isEmpty }
+    let certain = pending.filter { ranks[$0] == .tiny || sources($0).isEmpty || !states[$0].batches.isEmpty }
     var chosen = certain
     if certain.isEmpty {
       let useful = pending.filter { input in ranks[input] == .prefix || pending.contains { sources($0).contains(input) }
@@ -155,7 +179,10 @@ package struct FetchSchedule {
     }
     if narrowing.prefix != nil, prefixRows != nil { return .prefix }
     let isNarrowed = narrowing.filter != nil || !usable.isEmpty
-    if states[input].linksWhenLarge == usable.count { return isNarrowed ? .largeButNarrowed : .large }
+    if states[input].linksWhenLarge == usable.count {
+      let rows = max(narrowing.estimate?.rows ?? .infinity, Double(Self.fewRows + 1))
+      return isNarrowed || narrowsOthers(input, rows: rows) ? .largeButNarrowed : .large
+    }
     if let (rows, _) = estimate(input) {
       if hasWidened, prefixRows != nil, rows <= NestedLoops.fewRows { return .few }
       guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
@@ -174,13 +201,15 @@ package struct FetchSchedule {
 
   /// Whether even all its rows have far fewer keys than an input that waits.
   private func narrowsOthers(_ input: Int, rows: Double) -> Bool {
-    rows <= Double(Self.fewRows)
-      && inputs.indices.contains { other in
-        !states[other].isFetched
-          && inputs[other].narrowing.links.contains {
-            $0.source == input && (inputs[other].narrowing.estimate == nil || rows < $0.distinctValues / 2)
-          }
-      }
+    inputs.indices.contains { other in
+      let narrowing = inputs[other].narrowing
+      return !states[other].isFetched
+        && narrowing.links.contains { link in
+          guard link.source == input else { return false }
+          if rows <= Double(Self.fewRows) { return narrowing.estimate == nil || rows < link.distinctValues / 2 }
+          return narrowing.estimate != nil && link.access <= .indexed && rows < link.distinctValues * Self.rareShare
+        }
+    }
   }
 
   /// The rows that an input has with the keys that are known, and the work to find them. nil without statistics.
@@ -209,8 +238,10 @@ package struct FetchSchedule {
     let (copies, narrowing) = (inputs[input].fragments?.count ?? 0, inputs[input].narrowing)
     let known = narrowing.links.compactMap { link -> Keys? in
       let source = states[link.source]
-      guard source.isFetched, let keys = source.keys[link.sourceColumn] else { return nil }
-      let isRare = narrowing.estimate != nil && link.access <= .indexed && Self.share((link, keys)) < 0.1
+      guard source.isFetched, let keys = source.keys[link.sourceColumn], keys.count <= KeySet.maximumCount else {
+        return nil
+      }
+      let isRare = narrowing.estimate != nil && link.access <= .indexed && Self.share((link, keys)) < Self.rareShare
       return keys.count <= Self.fewRows || source.isSelective || isRare ? (link, keys) : nil
     }
     func order(_ keys: Keys) -> (Int, Double) {
@@ -224,6 +255,18 @@ package struct FetchSchedule {
       sizeBytes += bytes
       return true
     }
+  }
+
+  /// Keys that find the input's rows with less work than its own conditions do.
+  private func keysForBatches(_ input: Int) -> Keys? {
+    guard let own = inputs[input].narrowing.estimate else { return nil }
+    for link in inputs[input].narrowing.links where states[link.source].isFetched {
+      guard let keys = states[link.source].keys[link.sourceColumn], keys.count > Self.fewRows,
+        keys.count <= batchedCount(link, of: input), Self.share((link, keys)) * own.tableRows < own.cost
+      else { continue }
+      return (link, keys)
+    }
+    return nil
   }
 
   // MARK: Asking
@@ -249,14 +292,13 @@ package struct FetchSchedule {
   }
 
   private mutating func begin(_ input: Int, isTrial: Bool) -> [Fragment] {
+    if let batch = states[input].batches.popFirst() { return narrowed(inputs[input], by: [batch]) }
     let (narrowing, usable) = (inputs[input].narrowing, usableLinks(input))
     var state = State(linksWhenLarge: usable.count)
     state.isSelective = isSelective(input, usable)
     state.dependsOnPrefix = usable.contains { states[$0.link.source].dependsOnPrefix }
     // After `widen`, inputs are fetched again.
-    for other in inputs.indices where !states[other].isFetched || prefixRows != nil {
-      for link in inputs[other].narrowing.links where link.source == input { state.keys[link.sourceColumn] = KeySet() }
-    }
+    state.keys = emptyKeys(of: input, for: inputs.indices.filter { !states[$0].isFetched || prefixRows != nil })
     var tail = ""
     if let prefix = narrowing.prefix, let prefixRows {
       (state.extent, tail) = (.prefix(prefixRows), prefix.sql)
@@ -265,7 +307,12 @@ package struct FetchSchedule {
       let rows = prefixRows == nil ? max(Self.fewRows, min(expected, 2 * KeySet.maximumCount)) : Self.fewRows
       state.extent = .trial(max(rows / max(1, inputs[input].fragments?.count ?? 0), 50) + 1)
     }
-    let fragments = narrowed(inputs[input], by: usable)
+    if state.extent == .whole, usable.isEmpty, let (link, keys) = keysForBatches(input) {
+      state.batches =
+        keys.batches(copies: link.isRouted ? 1 : inputs[input].fragments?.count ?? 1).map { (link, $0) }[...]
+      (state.isSelective, state.dependsOnPrefix) = (true, states[link.source].dependsOnPrefix)
+    }
+    let fragments = narrowed(inputs[input], by: state.batches.popFirst().map { [$0] } ?? usable)
     states[input] = state
     switch state.extent {
     case .whole: return fragments
@@ -345,7 +392,7 @@ package struct FetchSchedule {
       default: break
       }
       for rows in held { try noteKeys(of: rows) }
-      states[input].isFetched = true
+      states[input].isFetched = states[input].batches.isEmpty
       loaded += held
     }
     return loaded

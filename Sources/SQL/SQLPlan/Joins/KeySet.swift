@@ -2,10 +2,15 @@ import SQLTypes
 
 /// The different values in a column of fetched rows, to be sent to another table's tablets.
 struct KeySet {
+  /// For one round.
   static let maximumCount = 50_000
   /// For the keys of all fragments of an input together. A request to a shard has at most 16 MiB.
   static let maximumBytes = 2 << 20
+  /// For a set that is sent in `batches`.
+  private static let maximumKeptBytes = 16 << 20
 
+  /// How many keys are worth sending in batches.
+  var batchedCount = 0
   private var integers: Set<Int64> = []
   /// Texts and blobs, as `RowCodec` has them.
   private var others: Set<[UInt8]> = []
@@ -27,6 +32,29 @@ struct KeySet {
     default: return false
     }
     return count <= Self.maximumCount && sizeBytes <= Self.maximumBytes
+      || count <= batchedCount && sizeBytes <= Self.maximumKeptBytes
+  }
+
+  /// The keys in their order, divided so that a round can send this many copies of each batch.
+  func batches(copies: Int) -> [KeySet] {
+    var all = [KeySet()]
+    func place(forBytes bytes: Int) -> Int {
+      let last = all.count - 1
+      if all[last].count == Self.maximumCount || (all[last].sizeBytes + bytes) * copies > Self.maximumBytes {
+        all.append(KeySet())
+      }
+      all[all.count - 1].sizeBytes += bytes
+      return all.count - 1
+    }
+    for integer in integers.sorted() {
+      let batch = place(forBytes: Self.integerBytes)
+      all[batch].integers.insert(integer)
+    }
+    for value in others.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+      let batch = place(forBytes: value.count)
+      all[batch].others.insert(value)
+    }
+    return all
   }
 
   var values: [StoredValue] {
@@ -80,5 +108,6 @@ struct KeySet {
   private static let integerTag = RowCodec.encode([.integer(0)])[0]
   private static let textTag = RowCodec.encode([.text("")])[0]
   private static let blobTag = RowCodec.encode([.blob([])])[0]
+  private static let integerBytes = RowCodec.encode([.integer(0)]).count
   private static let headerBytes = RowCodec.encode([.text("")]).count
 }

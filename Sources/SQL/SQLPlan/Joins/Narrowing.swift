@@ -29,6 +29,8 @@ package struct Narrowing: Sendable {
     var access: Access
     /// The different values in the column.
     var distinctValues: Double
+    /// Whether no row can match two different keys.
+    var hasDisjointKeys = false
     /// Set if the column is a partition key.
     var partitioning: (tree: PartitionTree, column: Int)?
     /// The global indexes that begin with the column.

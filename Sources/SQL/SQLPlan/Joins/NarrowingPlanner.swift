@@ -95,9 +95,11 @@ struct NarrowingPlanner {
       source: source, sourceColumn: sourceColumn, sql: writer.key(try writer.column(id, index), column.type).plain,
       name: column.name, keyText: KeySet.keyText(column.type), access: access(index, of: id, estimates),
       distinctValues: estimates.distinctValues(index))
+    let sourceType = rangeTable[link.source.relation].columns[link.source.index].type
+    planned.hasDisjointKeys = column.type.isEqualOnlyToItself && column.type.comparesLike(sourceType)
     guard shards.image.isDivided(table) else { return planned }
     let tree = PartitionTree(table.id, image: shards.image)
-    let value = TypedExpression.parameter(1, rangeTable[link.source.relation].columns[link.source.index].type)
+    let value = TypedExpression.parameter(1, sourceType)
     let condition = TypedExpression.inList(.column(relation: id, index: index, column.type), [value], isNegated: false)
     if PruningBuilder(relation: id, tree: tree).alternatives([condition]) != nil {
       planned.partitioning = (tree, index)
