@@ -117,11 +117,12 @@ package struct FetchSchedule {
     return sets
   }
 
-  /// The most keys that are worth several rounds. An island may group its rows, so it needs all keys at once.
+  /// The most keys that are worth several rounds. An island may group its rows, so it needs all keys at once. Only a
+  /// schedule that `hasRounds` gets a snapshot.
   private func batchedCount(_ link: Narrowing.Link, of input: Int) -> Int {
     let narrowing = inputs[input].narrowing
     guard link.hasDisjointKeys, link.access <= .indexed, narrowing.estimate != nil, !narrowing.isIsland,
-      inputs[input].origin != nil
+      inputs[input].origin != nil, hasRounds
     else { return 0 }
     return Int(min(link.distinctValues * Self.rareShare, Double(Int32.max)))
   }
