@@ -222,18 +222,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(25), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(26), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(26)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(27)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 25, not 26",
+            .featureNotSupported, "the leader understands feature level 26, not 27",
             hint: "Run a newer version of kunlog.")))
   }
 
