@@ -41,23 +41,29 @@ struct ComputedValueCommands {
   /// - Parameter clearsFirst: for unique keys, so that no new value meets another row's former one.
   func fill(_ values: [IndexValue], of id: ObjectID, clearsFirst: Bool = false) async throws(SQLError) {
     guard let table = session.image.tables[id], !values.isEmpty, !session.catalogWriter.isNew(id) else { return }
+    let lists = (clearsFirst ? ["NULL", "DEFAULT"] : ["DEFAULT"]).map { source in
+      values.map { "\($0.columnName) = \(source)" }.joined(separator: ", ")
+    }
+    let image = session.image
+    let guarded = image.leaves(of: id).flatMap { image.indexes(of: $0.id) }.filter {
+      image.needsGuard($0) && !Set($0.computedValues.map(\.number)).isDisjoint(with: values.map(\.number))
+    }
+    try await update(table, set: lists, checking: guarded)
+  }
+
+  /// Runs an UPDATE for each of these SET clauses. As in PostgreSQL, the functions run as the table's owner.
+  func update(_ table: TableDefinition, set clauses: [String], checking indexes: [IndexDefinition] = [])
+    async throws(SQLError)
+  {
     let rows = (table.partitioning == nil ? "ONLY " : "") + session.image.sqlName(of: table)
-    // As in PostgreSQL, the functions run as the table's owner.
     try session.state.settings.enter(as: session.image.roles[table.ownerID]?.name)
-    let view = exchange(&session.admission.filledView, with: id)
+    let view = exchange(&session.admission.filledView, with: table.id)
     defer {
       session.admission.filledView = view
       session.state.settings.leave()
     }
-    for source in clearsFirst ? ["NULL", "DEFAULT"] : ["DEFAULT"] {
-      let list = values.map { "\($0.columnName) = \(source)" }.joined(separator: ", ")
-      try await session.internalStatements.rewriteRows("UPDATE \(rows) SET \(list)")
-    }
-    let image = session.image
-    for index in image.leaves(of: id).flatMap({ image.indexes(of: $0.id) })
-    where image.needsGuard(index) && !Set(index.computedValues.map(\.number)).isDisjoint(with: values.map(\.number)) {
-      try await checkIsUnique(index)
-    }
+    for clause in clauses { try await session.internalStatements.rewriteRows("UPDATE \(rows) SET \(clause)") }
+    for index in indexes { try await checkIsUnique(index) }
   }
 
   /// Looks for the duplicates that tablets miss: those in different pieces, and those with nulls.

@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 
 /// Some statements drop an index and create another one, where users see only one index. This carries over the
-/// comments, the replica identity, and the names of the partitions' indexes.
+/// comments, the replica identity, the request for a global index, and the names of the partitions' indexes.
 struct IndexReplacement {
   /// The catalog with the old index, and that with the new one.
   let before: Image
@@ -18,6 +18,11 @@ struct IndexReplacement {
     ].filter { $0.text != nil }.map(Command.setComment)
     let properties = after.properties(of: new.tableID)
     if properties.replicaIdentity == .index(old.id) { result += properties.setting(.replicaIdentity(.index(new.id))) }
+    if old.id != new.id, let request = GlobalIndexes(before).state(of: old)?.request,
+      GlobalIndexes(after).state(of: new)?.entryTableID == nil
+    {
+      result += properties.setting(.globalIndex(GlobalIndexState(indexID: new.id, request: request)))
+    }
     for partition in after.partitions(of: new.tableID) {
       guard let former = before.indexes(of: partition.id).first(where: { $0.parentID == old.id }),
         let child = after.indexes(of: partition.id).first(where: { $0.parentID == new.id })

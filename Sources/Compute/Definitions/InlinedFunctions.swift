@@ -6,6 +6,7 @@ import SQLPlan
 import SQLRoutines
 import SQLTypes
 import SessionCore
+import TabletSQL
 
 /// Tablets keep the bodies of inlined functions in their checks and indexes. As in PostgreSQL, checks follow a new body at once,
 /// and indexes at REINDEX. Compute nodes check exclusion constraints with the new body at once. Partition keys cannot change.
@@ -108,6 +109,7 @@ struct InlinedFunctions {
 
   /// REINDEX: computes stored values again, and builds the indexes again whose inlined or built-in functions have changed.
   func reindex(_ indexes: [IndexDefinition]) async throws(SQLError) {
+    for id in Set(indexes.map(\.tableID)).sorted() { try await renewGeneratedColumns(of: id) }
     try await session.definitions.computedValues.refill(indexes)
     for id in indexes.filter({ $0.parentID == nil && $0.constraint == nil }).map(\.id).sorted() {
       guard let index = session.image.indexes[id], try renewed(id) != nil else { continue }
@@ -128,6 +130,32 @@ struct InlinedFunctions {
         guard case .index(let new)? = session.image.relation(named: index.name, in: index.schemaID) else { return }
         let facts = IndexReplacement(before: before, after: session.image).commands(from: index, to: new)
         if !facts.isEmpty { try await session.append(facts) }
+      }
+    }
+  }
+
+  /// Corrects the generated values that built-in functions from before feature level 24 have left, and so finds their duplicates.
+  private func renewGeneratedColumns(of id: ObjectID) async throws(SQLError) {
+    guard let table = session.image.tables[id], (try? session.catalog.checkOwner(of: .table(table))) != nil else {
+      return
+    }
+    let rows = (table.partitioning == nil ? "ONLY " : "") + session.image.sqlName(of: table)
+    let planner = session.state.alterationPlanner(session.image)
+    for column in table.columns where column.isGenerated {
+      // As in PostgreSQL, the values do not follow a user's replaced function.
+      guard let text = column.defaultExpression, !mayCall(text), planner.hasRevisedFunctions(text, on: table) else {
+        continue
+      }
+      let name = TabletSchema.quoted(column.name)
+      let isOutdated = "\(name)::text COLLATE \"C\" IS DISTINCT FROM (\(text))::text COLLATE \"C\""
+      let search = InternalStatement("SELECT 1 FROM \(rows) WHERE \(isOutdated) LIMIT 1")
+      let found = try await session.state.inScope { (scope) throws(SQLError) in
+        try await session.internalStatements.rows(of: search, scope).rows
+      }
+      guard !found.isEmpty else { continue }
+      try await session.atomically { () throws(SQLError) in
+        try await session.catalogWriter.lockForDefinition([id])
+        try await session.definitions.computedValues.update(table, set: ["\(name) = DEFAULT WHERE \(isOutdated)"])
       }
     }
   }

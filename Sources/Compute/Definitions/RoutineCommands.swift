@@ -94,6 +94,7 @@ struct RoutineCommands {
     default:
       try apply(definition, to: &function)
       try planner.sign(&function, definition, text: text)
+      if !function.isMySQL { function.level = session.image.featureLevel }
     }
     for type in function.arguments.map(\.type) where type.isPolymorphicRange {
       try session.requireLevel(FeatureLevel.polymorphicRanges, for: "type \(type.displayName)")

@@ -99,6 +99,16 @@ package struct CheckedKeys {
   /// The keys that were deleted or changed, for a place in `checks.referenced`.
   package func formerKeys(at place: Int) -> [[StoredValue]] { changes[place].map(\.old) }
 
+  /// Throws 0A000 if a row has left a `closedPartition`.
+  func refuseMoves() throws(SQLError) {
+    for (check, changes) in zip(checks.referenced, changes) {
+      guard let name = check.closedPartition, changes.contains(where: { $0.new == nil }) else { continue }
+      throw SQLError(
+        .featureNotSupported, "cannot move a row out of partitioned table \"\(name)\", which a foreign key references",
+        hint: "Let the foreign key reference the topmost partitioned table.")
+    }
+  }
+
   /// Whether a referenced key was deleted or changed.
   package var hasChanges: Bool { changes.contains { !$0.isEmpty } }
 

@@ -18,6 +18,7 @@ package struct ForeignKeyChecks {
   /// Checks what a statement has done after `KeyActions`, or notes it for the end of the transaction.
   package func check(_ keys: CheckedKeys) async throws(SQLError) {
     guard access.deferred != nil, access.checksReferences(of: keys.checks.tableID) else { return }
+    try keys.refuseMoves()
     if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }
     if let place = keys.violatedPostponed { throw missingTable(keys.checks.postponed[place].key) }
     for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .noAction {

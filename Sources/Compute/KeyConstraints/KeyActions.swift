@@ -27,6 +27,7 @@ package struct KeyActions {
   package func run(_ keys: CheckedKeys, oldestFirst: Bool, cascade: Cascade) async throws(SQLError) {
     var groups = groups(of: keys)
     guard !groups.isEmpty else { return }
+    try keys.refuseMoves()
     if oldestFirst { groups.sort { $0.0.key.id.rawValue < $1.0.key.id.rawValue } }
     let rounds = order(of: groups).rounds()
     let byRound = groups.map { reference, changes in

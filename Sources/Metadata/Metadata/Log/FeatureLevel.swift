@@ -154,6 +154,8 @@ package enum FeatureLevel {
   package static let exactValues: UInt32 = 24
   /// `citext` and `pg_trgm` follow LC_CTYPE; `jsonb` and ANY follow collations; the functions on `citext` ignore letter case.
   package static let exactLocales: UInt32 = 25
+  /// New functions have the same collations whether or not they are inlined.
+  package static let inlinedCollations: UInt32 = 26
   /// Aggregates with DISTINCT compare texts by their collation.
   package static let collatedAggregates: UInt32 = 21
   /// MySQL's queries have CYCLE, and DISTINCT over several arguments follows the collation of each.

@@ -157,7 +157,8 @@ extension Describer {
       let words = [mode, argument.name, text(argument.type), argument.defaultExpression.map { "default \($0)" } ?? ""]
       return words.filter { !$0.isEmpty }.joined(separator: " ")
     }
-    let traits = function.traits.filter { $0.key != "language" }.sorted { $0.key < $1.key }.map { name, value in
+    let traits = function.traits.filter { !["language", "level"].contains($0.key) }.sorted { $0.key < $1.key }.map {
+      name, value in
       switch (name, UInt32(value)) {
       case ("body", _): Field("body syntax", value)
       case ("uses", _): Field(name, function.bodyObjects.map(names.qualified))

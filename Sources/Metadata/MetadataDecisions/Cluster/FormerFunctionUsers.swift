@@ -1,4 +1,5 @@
 import Metadata
+import SQLTypes
 
 /// What must keep the built-in functions from before feature level 24, because indexes, generated columns or partitions store
 /// their results. Meta nodes have no parser, so this goes by words. Finding too much is safe: it keeps the results that it had.
@@ -10,22 +11,22 @@ struct FormerFunctionUsers {
   /// Those where it may call a function that follows `citext` or its arguments' collation only from feature level 25.
   private(set) var databasesWithFormerLetters: Set<ObjectID> = []
 
-  private static let textFunctions: Set<Substring> = [
+  private static let textFunctions: Set<String> = [
     "lower", "upper", "initcap", "ilike", "similar", "substring", "unaccent",
   ]
 
-  private static let citextFunctions: Set<Substring> = ["replace", "split_part", "strpos", "translate"]
+  private static let citextFunctions: Set<String> = ["replace", "split_part", "strpos", "translate"]
 
   init(_ image: Image) {
     func database(_ schema: ObjectID) -> ObjectID { image.schemas[schema]?.databaseID ?? WellKnown.firstDatabase }
     let functions = Dictionary(grouping: image.functions.values) { database($0.schemaID) }
     for (id, tables) in Dictionary(grouping: image.tables.values, by: { database($0.schemaID) }) {
       var texts = tables.flatMap { Self.storedExpressions(of: $0, in: image) }
-      var unreached = (functions[id] ?? []).map { (function: $0, words: Self.words(in: $0.name)) }
+      var unreached = (functions[id] ?? []).map { (function: $0, words: SQLWords.all(in: $0.name)) }
       let hasCitext = image.extensions.values.contains { $0.name == "citext" && database($0.schemaID) == id }
       let hasCollations = tables.flatMap(\.columns).contains { image.resolved($0.type).withoutDomain.collation != nil }
       while let text = texts.popLast() {
-        let words = Self.words(in: text)
+        let words = SQLWords.all(in: text)
         if text.contains("~") || words.contains(where: { Self.textFunctions.contains($0) || $0.hasPrefix("regexp_") }) {
           databases.insert(id)
         }
@@ -51,9 +52,5 @@ struct FormerFunctionUsers {
     let keys = indexed.compactMap(\.self) + (table.partitioning?.expressions ?? [])
     let texts = keys.map(\.expression) + table.columns.filter(\.isGenerated).compactMap(\.defaultExpression)
     return texts.filter { !$0.hasPrefix("mysql.") }
-  }
-
-  private static func words(in text: String) -> Set<Substring> {
-    Set(text.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" })
   }
 }

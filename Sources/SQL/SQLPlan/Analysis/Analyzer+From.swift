@@ -586,6 +586,8 @@ extension Analyzer {
       column.tableOID = 0
       column.columnNumber = 0
     }
+    let domain = typing.domains.common(sides.map(\.expression))
+    column.expression = typing.domains.declaring(column.expression, as: domain ?? type)
     column.isNotNull = join.kind == .inner && column.isNotNull
     return (test, column)
   }

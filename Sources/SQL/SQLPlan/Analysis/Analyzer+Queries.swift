@@ -98,8 +98,8 @@ extension Analyzer {
       if !table.cycleColumns.isEmpty, case .setOperation = query.body { throw unsupported("CYCLE without a recursion") }
       if mysql != nil {
         common.query = typing.addingHiddenColumns(for: query.columns.indices, to: query).query
-        commonQueries[common.id] = common.query
       }
+      commonQueries[common.id] = common.query
       all.append(common)
     }
     return all
@@ -317,7 +317,10 @@ extension Analyzer {
     guard tests.count == 1 || (symbol == "=" && !isAll) || (symbol == "<>" && isAll) else {
       throw unsupported("a row compared by \(symbol) with a subquery", at: subquery.location)
     }
-    let (users, samples) = (expressions.userOperators, query.columns.map { TypedExpression.constant(.null, $0.type) })
+    let (users, samples) = (
+      expressions.userOperators,
+      query.columns.indices.map { TypedExpression.constant(.null, typing.domains.type(at: $0, of: query)) }
+    )
     if try users.apply(
       name.dropLast() + [symbol], typed, typed.isRowConstructor ? [.row(samples)] : samples, at: subquery.location)
     {

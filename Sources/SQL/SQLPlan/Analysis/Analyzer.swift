@@ -39,9 +39,6 @@ final class Analyzer: AnalyzerPart {
   var rangeTable = RangeTable()
   /// The types of $1, $2 …: `unknown` until determined by a context.
   var parameterTypes: [SQLType]
-  let declaredParameters: [SQLType]
-  /// See `TrailingBlanks.noteUse`.
-  var trimmedParameters: Set<Int> = []
   var dependencies = PlanDependencies()
   /// Those of WHERE, of joins and of policies, for `TableUseCollector`.
   var conditions: [TypedExpression] = []
@@ -51,7 +48,7 @@ final class Analyzer: AnalyzerPart {
   var viewOwner: ObjectID?
   /// Columns and names of common tables, by id.
   var commonTables: [(name: String, columns: [RangeTable.Column])] = []
-  /// In MySQL's dialect: the queries of those that are not recursive.
+  /// The queries of those that are not recursive.
   var commonQueries: [Int: Query] = [:]
   /// For the proposed row of an upsert: the entry of its table.
   var proposedRows: [Int: Int] = [:]
@@ -143,7 +140,7 @@ final class Analyzer: AnalyzerPart {
     storedDepth = planner.readsStoredText ? 0 : nil
     variables = planner.session.variables
     viewOwner = variables?.ruleOwner
-    (self.parameterTypes, declaredParameters) = (parameterTypes, parameterTypes)
+    self.parameterTypes = parameterTypes
     dependencies.modes = SessionModes(settings: planner.session.settings)
   }
 

@@ -57,24 +57,27 @@ package struct Planner: Sendable {
   package func analyze(
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
+    let analyzed = try analyzeOnce(statement, text: text, parameterTypes: parameterTypes)
+    guard session.variables == nil, analyzed.parameterTypes.contains(where: \.keepsBlanks) else { return analyzed }
+    // A parameter's first use may have counted on a value without trailing blanks: see `TrailingBlanks.noteUse`.
+    let types = analyzed.parameterTypes.enumerated().map {
+      $1.keepsBlanks ? $1 : parameterTypes.dropFirst($0).first ?? .unknown
+    }
+    return try analyzeOnce(statement, text: text, parameterTypes: types)
+  }
+
+  private func analyzeOnce(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
+    -> AnalyzedStatement
+  {
     if let moved = LockingSubqueries.movedToWith(statement) {
-      do { return try analyzeParts(moved, text: text, parameterTypes: parameterTypes) } catch {
+      do { return try PartsPlanner.plan(moved, by: self, text: text, parameterTypes: parameterTypes) } catch {
         // A subquery that names columns of the outer query must stay where it is.
         guard error.sqlState.rawValue.hasPrefix("42") || error.sqlState == .featureNotSupported else { throw error }
       }
     }
     return statement.hasParts
-      ? try analyzeParts(statement, text: text, parameterTypes: parameterTypes)
+      ? try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
       : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
-  }
-
-  private func analyzeParts(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
-    -> AnalyzedStatement
-  {
-    let analyzed = try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
-    guard session.variables == nil, analyzed.parameterTypes.contains(where: \.keepsBlanks) else { return analyzed }
-    // An earlier part may have counted on a parameter without its trailing blanks.
-    return try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: analyzed.parameterTypes)
   }
 
   /// See `Analyzer.isTransient`.
@@ -85,7 +88,7 @@ package struct Planner: Sendable {
     -> AnalyzedStatement
   {
     var (needsSteps, variableUses, changing) = (false, VariableUses(), ChangingValues())
-    var (frozenVariables, parameterTypes) = (FrozenReads(), parameterTypes)
+    var frozenVariables = FrozenReads()
     func attempt(byRow: Bool, isStepwise: Bool = false) throws(SQLError) -> AnalyzedStatement {
       earlierRows?.beginAnalysis()
       let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
@@ -94,11 +97,6 @@ package struct Planner: Sendable {
       analyzer.isTransient = runsTransientText
       if bodyAnalyzers != nil { (analyzer.resolvedNames, analyzer.readLiterals) = (ResolvedNames(), []) }
       let analyzed = try analyze(statement, analyzer, byRow: byRow)
-      if !analyzer.trimmedParameters.isEmpty {
-        parameterTypes += analyzer.parameterTypes.dropFirst(parameterTypes.count).map { _ in .unknown }
-        for number in analyzer.trimmedParameters { parameterTypes[number - 1] = analyzer.parameterTypes[number - 1] }
-        return try attempt(byRow: byRow, isStepwise: isStepwise)
-      }
       bodyAnalyzers?.all.append(analyzer)
       if analyzed.command == .insert, !analyzed.plan.insertsOneRow,
         analyzed.dependencies.advancedSequences.contains(where: { !analyzer.readSequences.isDisjoint(with: [$0, nil]) })

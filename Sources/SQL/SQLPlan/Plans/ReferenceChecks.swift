@@ -42,6 +42,8 @@ package struct ReferenceChecks: Sendable {
     package var new: [Int]?
     /// Set if the key refers to one partition of the written table, so that only its rows count.
     var partition: PartitionRouter?
+    /// That partition's name, if it has partitions itself. As in PostgreSQL, no row can then move out of it.
+    package var closedPartition: String?
     /// The columns that decide the partition, with the places of their old and new values.
     var routed: [(column: Int, old: Int, new: Int)] = []
 
@@ -168,6 +170,7 @@ package struct ReferenceChecks: Sendable {
     {
       check.partition = PartitionRouter(
         tree: PartitionTree(table.id, image: planner.image), onlyBelow: partition, evaluate: planner.evaluate)
+      if partition.partitioning != nil, !isDelete { check.closedPartition = partition.name }
       check.routed = routed.map { ($0 - 1, old([$0])[0], places([$0])[0]) }
     }
     return check

@@ -288,9 +288,11 @@ extension ExpressionAnalyzer {
       throw failure(
         .featureNotSupported, "set-returning functions are not allowed in \(analyzer.clause.name)", at: location)
     }
-    if let value = inlined(call), !analyzer.keepsCall(call, withBody: value) { return value }
+    if let value = inlined(call), !analyzer.keepsCall(call, withBody: value) {
+      return domains.declaring(value, as: call.result)
+    }
     analyzer.dependencies.runs(call.function, in: planner.image)
-    return call.expression(asSet: false)
+    return domains.declaring(call.expression(asSet: false), as: call.result)
   }
 
   /// The expression of a function that consists of one, so that shards can compute it and indexes can serve it.
@@ -307,9 +309,11 @@ extension ExpressionAnalyzer {
     let (before, outerLevel) = (analyzer.dependencies.access, analyzer.formerFunctionLevel)
     analyzer.formerFunctionLevel = outerLevel ?? planner.image.formerFunctionLevel(of: function)
     defer { analyzer.formerFunctionLevel = outerLevel }
+    let collations = InlinedCollations(analyzer: analyzer, call: call)
     guard
       let value = try? with(
-        arguments, named: function.inputs.map(\.name), label: function.name,
+        zip(collations.arguments(), function.inputs).map { domains.declaring($0, as: planner.image.resolved($1.type)) },
+        named: function.inputs.map(\.name), label: function.name,
         { () throws(SQLError) in
           analyzer.variables?.isBound = function.isBound
           return try inStoredText { () throws(SQLError) in
@@ -321,11 +325,11 @@ extension ExpressionAnalyzer {
       analyzer.dependencies.access = before
       return nil
     }
-    guard function.isStrict, !arguments.isEmpty else { return value }
-    return .caseWhen(
-      [.init(condition: typing.conjunction(arguments.map { .isNull($0, isNegated: true) }), result: value)],
-      otherwise: nil,
-      value.type)
+    guard function.isStrict, !arguments.isEmpty else { return try? collations.result(value) }
+    return try? collations.result(
+      .caseWhen(
+        [.init(condition: typing.conjunction(arguments.map { .isNull($0, isNegated: true) }), result: value)],
+        otherwise: nil, value.type))
   }
 
   /// The rows of a call in FROM.

@@ -47,12 +47,7 @@ package struct Mentions {
 
   /// - Parameter words: the text's names and keywords, if a parser has found them. Otherwise strings and comments count too.
   package init(_ text: String, words: Set<String>? = nil, in image: Image) {
-    (self.text, self.words, self.image) = (text, (words ?? Self.words(in: text)).sorted(), image)
-  }
-
-  private static func words(in text: String) -> Set<String> {
-    let plain = text.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" && $0 != "$" }
-    return Set((plain + text.split(separator: "\"")).map(String.init))
+    (self.text, self.words, self.image) = (text, (words ?? SQLWords.all(in: text)).sorted(), image)
   }
 
   /// What its built-in functions do.

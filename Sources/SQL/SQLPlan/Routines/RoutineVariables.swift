@@ -136,7 +136,9 @@ extension ExpressionAnalyzer {
     if let collation = analyzer.variables?.declaredCollations[slot] ?? analyzer.variables?.callCollation, field == nil {
       type = (try? type.collated(by: collation, ordersParts: typing.ordersParts)) ?? type
     }
-    return .parameter(place + 1, type.oid == SQLType.unknown.oid ? .text : analyzer.available(type))
+    return domains.declaring(
+      .parameter(place + 1, type.oid == SQLType.unknown.oid ? .text : analyzer.available(type)),
+      as: field.flatMap { whole.composite?.attributes[$0].type } ?? analyzer.variables!.types[slot])
   }
 
   /// A name that may be a column's or a variable's.

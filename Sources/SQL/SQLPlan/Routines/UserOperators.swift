@@ -98,7 +98,7 @@ struct UserOperators: AnalyzerPart {
   func call(_ name: QualifiedName, _ operands: [TypedExpression], at location: SourceLocation) throws(SQLError)
     -> TypedExpression?
   {
-    guard let (function, chosen) = best(name, operands.map(\.type)) else {
+    guard let (function, chosen) = best(name, operands) else {
       guard operands.count == 2, case (.row, .row) = (operands[0], operands[1]) else { return nil }
       return try implied(name, operands[0], operands[1], at: location)
     }
@@ -116,7 +116,7 @@ struct UserOperators: AnalyzerPart {
     guard !defined(name).isEmpty else { return false }
     func function(_ left: TypedExpression, _ right: TypedExpression) -> FunctionDefinition? {
       guard case .row(let lefts) = left, case .row(let rights) = right else {
-        return best(name, Self.typingLiterals([left.type, right.type]))?.0
+        return best(name, [left, right], typesLiterals: true)?.0
       }
       return zip(lefts, rights).compactMap(function).first
     }
@@ -164,7 +164,9 @@ struct UserOperators: AnalyzerPart {
   )
     throws(SQLError) -> TypedExpression
   {
-    try quantified(name, isAll: isAll, value, over: analyzer.rangeTable.add(query, name: "items"), at: location)
+    try quantified(
+      name, isAll: isAll, value, over: analyzer.rangeTable.add(query, name: "items"),
+      of: domains.type(at: 0, of: query), at: location)
   }
 
   /// The same over the elements of an array.
@@ -177,8 +179,11 @@ struct UserOperators: AnalyzerPart {
     let array =
       try given.type.isArray
       ? given : typing.coerce(given, to: value.type.base.arrayType ?? .textArray, .implicit, at: location)
+    let element = given.type.elementType ?? domains.type(of: value)
     if let items = try expressions.constantItems(array), !items.isEmpty {
-      let tests = try items.map { item throws(SQLError) in try comparison(name, value, item, at: location) }
+      let tests = try items.map { item throws(SQLError) in
+        try comparison(name, value, domains.declaring(item, as: element), at: location)
+      }
       return isAll ? typing.conjunction(tests) : typing.disjunction(tests)
     }
     let function = analyzer.setFunction(.elements(array), of: array.type.elementType?.withoutDomain ?? .text)
@@ -186,11 +191,12 @@ struct UserOperators: AnalyzerPart {
       RangeTable.Entry(
         name: "items", columns: [.init(name: "item", type: function.type)], source: .setFunction(function)))
     return try typing.unless(
-      .isNull(array, isNegated: false), quantified(name, isAll: isAll, value, over: items, at: location))
+      .isNull(array, isNegated: false), quantified(name, isAll: isAll, value, over: items, of: element, at: location))
   }
 
   private func quantified(
-    _ name: QualifiedName, isAll: Bool, _ value: TypedExpression, over items: Int, at location: SourceLocation
+    _ name: QualifiedName, isAll: Bool, _ value: TypedExpression, over items: Int, of type: SQLType,
+    at location: SourceLocation
   )
     throws(SQLError) -> TypedExpression
   {
@@ -204,7 +210,8 @@ struct UserOperators: AnalyzerPart {
     else {
       throw unsupported("ANY or ALL with a user-defined operator and an aggregate or a volatile operand", at: location)
     }
-    let test = try comparison(name, value, analyzer.writes.column(0, of: items), at: location)
+    let test = try comparison(
+      name, value, domains.declaring(analyzer.writes.column(0, of: items), as: type), at: location)
     let equality = try typing.operatorCandidate("=", .bool, .bool, at: location).signature
     return .subquery(
       TypedSubquery(
@@ -226,13 +233,16 @@ struct UserOperators: AnalyzerPart {
     }
   }
 
-  private func best(_ name: QualifiedName, _ types: [SQLType]) -> (FunctionDefinition, TypeResolver.Candidate)? {
-    let known = defined(name).filter { $0.arguments.count == types.count }
+  private func best(_ name: QualifiedName, _ operands: [TypedExpression], typesLiterals: Bool = false) -> (
+    FunctionDefinition, TypeResolver.Candidate
+  )? {
+    let known = defined(name).filter { $0.arguments.count == operands.count }
     guard let symbol = known.first?.name else { return nil }
+    let types = operands.map(\.type.withoutDomain)
     let own = known.map { function in
       FunctionSignature(
         kind: .function, name: symbol,
-        argumentTypes: function.arguments.map { expressions.resolved($0.type).withoutDomain.base },
+        argumentTypes: function.arguments.map { expressions.resolved($0.type).base },
         resultType: .void, implementation: .inline(""))
     }
     let builtIn =
@@ -240,8 +250,11 @@ struct UserOperators: AnalyzerPart {
       ? [] : types.count == 2 ? catalog.infixOperators(named: symbol) : catalog.prefixOperators(named: symbol)
     let all = typing.candidates(builtIn + own, count: types.count)
     let assumed = Self.typingLiterals(types)
-    var chosen = all.first { $0.types.map(\.oid) == assumed.map(\.oid) }
-    if chosen == nil, case .one(let best) = typing.choose(all, types) { chosen = best }
+    // An exact match on domains comes first. The other steps see only base types (PostgreSQL 15 manual, 10.2).
+    var chosen = [Self.typingLiterals(operands.map(domains.type(of:))), assumed].compactMap { wanted in
+      all.first { $0.types.map(\.oid) == wanted.map(\.oid) }
+    }.first
+    if chosen == nil, case .one(let best) = typing.choose(all, typesLiterals ? assumed : types) { chosen = best }
     guard let chosen, let place = own.firstIndex(where: { $0 === chosen.signature }) else { return nil }
     return (known[place], chosen)
   }

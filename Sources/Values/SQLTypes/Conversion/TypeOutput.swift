@@ -79,12 +79,13 @@ package enum TypeOutput {
     return elements.map(ArrayText.text) ?? text
   }
 
-  /// The text of a cast to text: like the output function's, but a boolean is spelled out and `char(n)` is not padded.
+  /// The text of a cast to text: like the output function's, but a boolean is spelled out, `char(n)` is not padded,
+  /// and `xml` keeps its declaration.
   package static func castText(
     _ value: StoredValue, as type: SQLType, context: ConversionContext
   ) -> String? {
     if type.oid == SQLType.bool.oid, case .integer(let integer) = value { return integer != 0 ? "true" : "false" }
-    if type.oid == SQLType.bpchar.oid, case .text(let text) = value { return text }
+    if type.oid == SQLType.bpchar.oid || type.oid == SQLType.xml.oid, case .text(let text) = value { return text }
     return text(value, as: type, context: context)
   }
 }

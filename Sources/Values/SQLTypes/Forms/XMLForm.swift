@@ -19,6 +19,7 @@ struct XMLForm: TypeForm {
     guard !text.utf8.contains(where: { !Self.isCharacter(UInt32($0)) }) else {
       throw invalid("It has a control character.")
     }
+    guard XMLDeclaration(&scanner) != nil else { throw invalid("The XML declaration is malformed.") }
     while !scanner.isAtEnd {
       guard scanner.accept(UInt8(ascii: "<")) else {
         if open.isEmpty, scanner.peek.map(isSpace) == false, !isInDeclaration { hasOuterText = true }
@@ -28,6 +29,9 @@ struct XMLForm: TypeForm {
         continue
       }
       if let end = Self.opaque.first(where: { scanner.accept($0.0) })?.1 {
+        if end == "?>", Self.name(&scanner)?.map(lowercase).elementsEqual("xml".utf8) != false {
+          throw invalid("A processing instruction needs a name other than xml.")
+        }
         if open.isEmpty, end == "]]>" { hasOuterText = true }
         while !scanner.accept(end) {
           guard !scanner.isAtEnd else { throw invalid("\(end) is missing.") }
@@ -111,5 +115,10 @@ struct XMLForm: TypeForm {
     code < 0x20 ? [9, 10, 13].contains(code) : Unicode.Scalar(code) != nil && code | 1 != 0xffff
   }
 
-  func text(_ value: StoredValue, _ context: ConversionContext) -> String { value.textValue ?? "" }
+  func text(_ value: StoredValue, _ context: ConversionContext) -> String {
+    var scanner = ByteScanner(value.textValue ?? "")
+    guard let declaration = XMLDeclaration(&scanner)?.text else { return value.textValue ?? "" }
+    if declaration.isEmpty { _ = scanner.accept("\n") }
+    return declaration + String(decoding: scanner.bytes[scanner.index...], as: UTF8.self)
+  }
 }

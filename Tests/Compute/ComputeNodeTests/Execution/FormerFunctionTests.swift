@@ -23,7 +23,10 @@ import Testing
     #expect(try await cluster.query(search) == [["Äb"]])
     #expect(await cluster.failure("insert into t values ('äb')")?.sqlState == .uniqueViolation)
     try await cluster.run("insert into t values ('äb') on conflict (lower(s)) do nothing")
+    func index() throws -> IndexDefinition { try #require(cluster.metadata.image.indexes(of: model.tableID).first) }
+    try await append(.migration(.globalIndex(index().id, .request(.init()))), to: cluster)
     try await cluster.run("reindex table t")
+    #expect(try GlobalIndexes(cluster.metadata.image).state(of: index())?.request != nil)
     try await cluster.run("insert into t values ('äb')")
     #expect(await cluster.failure("insert into t values ('Äb')")?.sqlState == .uniqueViolation)
     #expect(try await cluster.query(search) == [["Äb"]])
@@ -36,6 +39,20 @@ import Testing
     try await cluster.run(#"create table t (s text collate "C", g text generated always as (lower(s)) stored)"#)
     try await cluster.run("insert into t values ('ÄB')")
     #expect(try await cluster.query("select g from t where g = lower(s)") == [["äb"]])
+  }
+
+  @Test func `REINDEX corrects older generated values, and finds their duplicates`() async throws {
+    let cluster = try await SQLCluster()
+    let database = String(WellKnown.firstDatabase.rawValue)
+    try await append(.setSetting(name: "sql.former_text_functions", value: database), to: cluster)
+    try await cluster.run(#"create table t (s text collate "C", g text generated always as (lower(s)) stored unique)"#)
+    try await cluster.run("insert into t values ('ÄB')")
+    try await append(.setSetting(name: "sql.former_text_functions", value: nil), to: cluster)
+    try await cluster.run("insert into t (s) values ('Äb')")
+    #expect(await cluster.failure("reindex table t")?.sqlState == .uniqueViolation)
+    try await cluster.run("delete from t where s = 'Äb'")
+    try await cluster.run("reindex table t")
+    #expect(try await cluster.query("select g from t") == [["Äb"]])
   }
 
   @Test(arguments: [

@@ -145,3 +145,9 @@ SELECT '<a b="1" b="2"/>'::xml;
 --> ERROR 2200N: invalid XML content
 SELECT '&nbsp;'::xml;
 --> ERROR 2200N: invalid XML content
+-- The declaration of XML is stored as written, and printed without its defaults.
+SELECT x, x::varchar AS kept, ARRAY[x], to_json(x), concat(x) FROM (VALUES (E'<?xml version="1.0" encoding="UTF-8"?>\n<a/>'::xml),
+  ('<?xml version = ''1.1'' ?><a/>'), ('<?xml version="1.0" standalone="no"?>b'), ('<?xml-stylesheet a?>')) AS v (x);
+SELECT '<?xml encoding="UTF-8"?><a/>'::xml;
+SELECT '<?xml version="1.0" standalone="maybe"?><a/>'::xml;
+SELECT ' <?xml version="1.0"?><a/>'::xml;

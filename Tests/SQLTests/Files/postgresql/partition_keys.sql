@@ -286,3 +286,16 @@ MERGE INTO stock USING (VALUES (9)) AS v (id) ON v.id = stock.id WHEN MATCHED TH
 --> MERGE 0
 SELECT * FROM stock;
 --> [id int4 | region text]
+-- No row moves out of a referenced partition that has partitions itself.
+CREATE TABLE berth (n int PRIMARY KEY) PARTITION BY RANGE (n);
+CREATE TABLE berth_low PARTITION OF berth FOR VALUES FROM (0) TO (10) PARTITION BY RANGE (n);
+CREATE TABLE berth_lowest PARTITION OF berth_low DEFAULT;
+CREATE TABLE berth_high PARTITION OF berth DEFAULT;
+CREATE TABLE barge (n int REFERENCES berth_low ON UPDATE CASCADE ON DELETE CASCADE);
+INSERT INTO berth VALUES (1), (20);
+INSERT INTO barge VALUES (1);
+UPDATE berth SET n = 11 WHERE n = 1;
+UPDATE berth SET n = n % 10 + 2;
+SELECT * FROM barge;
+DELETE FROM berth;
+SELECT * FROM barge;

@@ -99,7 +99,11 @@ extension ExpressionAnalyzer {
       return .call(
         try typing.makeCall(
           candidate, arguments, at: call.location, places: call.arguments.map { self.location($0) }))
-    case .none: throw typing.noFunction(call, arguments.map(\.type))
+    case .none:
+      if let test = try ComparisonFunctions(analyzer: analyzer).value(of: name, arguments, at: call.location) {
+        return test
+      }
+      throw typing.noFunction(call, arguments.map(\.type))
     case .several:
       throw failure(
         .ambiguousFunction, "function \(typing.signatureText(call, arguments.map(\.type))) is not unique",

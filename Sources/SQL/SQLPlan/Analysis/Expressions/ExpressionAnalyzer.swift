@@ -37,7 +37,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
       return value
     case .constant(let constant, let location): return try constantValue(constant, at: location)
     case .parameter(let number, let location): return try parameter(number, at: location)
-    case .cast(let value, let typeName, let location): return try castExpression(value, typeName, scope, at: location)
+    case .cast(let value, let typeName, let location):
+      let target = try typing.type(typeName)
+      return domains.declaring(try castExpression(value, target, scope, at: location), as: target)
     case .binary(let name, let left, let right, let location):
       return try binary(name, left, right, scope, at: location)
     case .quantified(let name, let isAll, let left, let right, let location):
@@ -122,13 +124,13 @@ struct ExpressionAnalyzer: AnalyzerPart {
     while analyzer.parameterTypes.count < number { analyzer.parameterTypes.append(.unknown) }
     blanks.noteUse(ofParameter: number)
     let type = analyzer.parameterTypes[number - 1].withoutDomain
-    return .parameter(number, type.keepsBlanks ? type.paddedBase : type.base)
+    return domains.declaring(
+      .parameter(number, type.keepsBlanks ? type.paddedBase : type.base), as: analyzer.parameterTypes[number - 1])
   }
 
   private func castExpression(
-    _ value: Expression, _ typeName: TypeName, _ scope: Scope, at location: SourceLocation
+    _ value: Expression, _ target: SQLType, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let target = try typing.type(typeName)
     if case .array(let items, let arrayLocation) = value, let element = target.withoutDomain.elementType {
       let type = target.keepsBlanks ? target : target.withoutDomain.base
       let array = try array(items, of: type.elementType ?? element, type, scope, at: arrayLocation)
@@ -289,7 +291,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
     )
     // PostgreSQL first converts a list of several constants to the common type.
     let isArray = typed.count > 1 && typed.allSatisfy(\.relations.isEmpty)
-    let compared = common.flatMap { isArray ? [TypedExpression.constant(.null, $0)] : nil } ?? typed
+    let compared =
+      common.flatMap { isArray ? [TypedExpression.constant(.null, domains.common([operand] + typed) ?? $0)] : nil }
+      ?? typed
     if operand.type.composite == nil, try !userOperators.apply(name, operand, compared, at: location),
       var type = common,
       ![SQLType.numrange, .nummultirange].contains(type.withoutDomain),

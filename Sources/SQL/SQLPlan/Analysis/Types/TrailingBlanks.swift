@@ -26,13 +26,7 @@ struct TrailingBlanks: AnalyzerPart {
 
   /// A parameter that is declared as `bpchar` keeps its blanks. So does an inferred one that has several uses, in a second analysis.
   func noteUse(ofParameter number: Int) {
-    let type = analyzer.parameterTypes[number - 1]
-    guard !type.keepsBlanks, case let kept = keeping(type), kept.keepsBlanks else { return }
-    if analyzer.declaredParameters.dropFirst(number - 1).first == type {
-      analyzer.parameterTypes[number - 1] = kept
-    } else {
-      analyzer.trimmedParameters.insert(number)
-    }
+    analyzer.parameterTypes[number - 1] = keeping(analyzer.parameterTypes[number - 1])
   }
 
   /// A conversion that adds or trims blanks; nil for other conversions.

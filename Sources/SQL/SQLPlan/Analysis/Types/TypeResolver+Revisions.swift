@@ -99,6 +99,18 @@ extension Planner {
     keepingFunctions(of: index, on: table).formerFunctionLevel != nil
   }
 
+  /// Whether a generated column's expression had other results before feature level 24. One of MySQL keeps its own level.
+  package func hasRevisedFunctions(_ text: String, on table: TableDefinition) -> Bool {
+    var former = self
+    former.formerFunctionLevel = FeatureLevel.moreFunctions - 1
+    let texts = [former, self].map {
+      try? $0.forStoredText.indexExpression(
+        StoredExpression(text, parse: parse).enclosedTree(), .key, of: table, text: nil
+      ).storageExpression
+    }
+    return texts[0] != texts[1] && !text.hasPrefix("mysql.")
+  }
+
   /// Tries the functions before each revision, and falls back on the newest.
   private func oldest(where matches: (Planner) -> Bool) -> Planner {
     var former = self

@@ -1,0 +1,21 @@
+-- An inlined function has the collations of a real call.
+CREATE TABLE word (id int PRIMARY KEY, c text COLLATE "C", v varchar(9) COLLATE "en-x-icu", plain text);
+INSERT INTO word VALUES (1, 'äb', 'a', 'äb'), (2, 'Öl', 'B', 'Öl');
+CREATE FUNCTION loud(a text) RETURNS text IMMUTABLE RETURN upper(a);
+CREATE FUNCTION loud_first(a text, b text) RETURNS text IMMUTABLE STRICT LANGUAGE sql AS 'SELECT upper(a)';
+CREATE FUNCTION early(a text) RETURNS bool IMMUTABLE RETURN a < 'B';
+CREATE FUNCTION bytewise(a text) RETURNS text IMMUTABLE RETURN a COLLATE "C";
+SELECT loud(c), lower(loud(c)), loud(plain COLLATE "C"), loud_first(plain, c), early(v), upper(bytewise(plain)) FROM word;
+SELECT id FROM word ORDER BY bytewise(v);
+CREATE UNIQUE INDEX ON word (id, loud(c));
+SELECT id FROM word WHERE id = 1 AND loud(c) = 'ÄB';
+CREATE VIEW shouted AS SELECT loud(c) FROM word;
+SELECT * FROM shouted;
+CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE TABLE tag (id int PRIMARY KEY, name text COLLATE any_case);
+INSERT INTO tag VALUES (1, 'a'), (2, 'A');
+CREATE FUNCTION is_a(a text) RETURNS bool IMMUTABLE RETURN a = 'a';
+CREATE FUNCTION itself(a text) RETURNS text IMMUTABLE RETURN a;
+SELECT id FROM tag WHERE is_a(name);
+SELECT id FROM tag WHERE itself(name) = 'a';
+SELECT count(DISTINCT itself(name)) FROM tag;
