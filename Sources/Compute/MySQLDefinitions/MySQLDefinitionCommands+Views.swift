@@ -3,6 +3,7 @@ import Execution
 import LocalSQL
 import Metadata
 import MySQLParser
+import MySQLValues
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -21,6 +22,12 @@ extension MySQLDefinitionCommands {
     if image.featureLevel < FeatureLevel.joinColumnOrder, MySQLParser.hasJoinsMark(view.queryText) {
       view.queryText = view.queryText.replacing(MySQLParser.joinsMark, with: "", maxReplacements: 1)
       if case .select(let query)? = try MySQLParser.parse(view: view.queryText)?.first?.statement { view.query = query }
+    }
+    view.query.viewCollation = 0
+    if image.featureLevel >= FeatureLevel.mysqlViews {
+      let collation = try MySQLCollation.named(backend.variables.text("collation_connection"))
+      view.queryText = MySQLParser.marking(view: view.queryText, with: collation)
+      view.query.viewCollation = UInt16(collation.number)
     }
     if isInvoker ?? (image.properties(of: kept?.id).option("security_invoker") == "true") {
       view.options += [DefinitionOption(name: "security_invoker", value: .string("true"))]

@@ -264,6 +264,6 @@ struct MySQLShow {
       + (check.map { " WITH \($0.uppercased()) CHECK OPTION" } ?? "")
     try await backend.send(
       ["View", "Create View", "character_set_client", "collation_connection"],
-      [[view.name, text, "utf8mb4", MySQLCollation.standard.name].map(StoredValue.text)])
+      [[view.name, text, "utf8mb4", view.mysqlCollation.name].map(StoredValue.text)])
   }
 }

@@ -27,7 +27,7 @@ package struct Capabilities: OptionSet, Sendable {
 /// The server's first message.
 package enum Greeting {
   /// Drivers and frameworks choose their SQL by it.
-  package static let version = "10.11.0-MariaDB-Kunlog"
+  package static let version = mysqlServerVersion
 
   /// - Parameter nonce: 20 bytes that are not zero.
   package static func message(connection: Int32, nonce: [UInt8], offersTLS: Bool) -> [UInt8] {

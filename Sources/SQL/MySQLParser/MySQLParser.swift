@@ -100,14 +100,32 @@ package struct MySQLParser {
     [viewMark, pipesMark].contains { text.hasPrefix($0 + joinsMark) }
   }
 
+  /// Follows the other marks, with the name of `collation_connection`.
+  package static let collationMark = "/*collation "
+
+  private static func endOfMarks(_ text: String) -> Int {
+    (text.hasPrefix(pipesMark) ? pipesMark : viewMark).count + (hasJoinsMark(text) ? joinsMark.count : 0)
+  }
+
+  package static func marking(view text: String, with collation: MySQLCollation) -> String {
+    "\(text.prefix(endOfMarks(text)))\(collationMark)\(collation.name)*/ \(text.dropFirst(endOfMarks(text)))"
+  }
+
+  /// nil for a view from before `FeatureLevel.mysqlViews`, or of PostgreSQL's dialect.
+  package static func collation(ofView text: String) -> MySQLCollation? {
+    guard isView(text), case let rest = text.dropFirst(endOfMarks(text)), rest.hasPrefix(collationMark) else { return nil }
+    return try? .named(String(rest.dropFirst(collationMark.count).prefix { $0 != "*" }))
+  }
+
   /// The query of a view; nil if it is in PostgreSQL's dialect.
   package static func parse(view text: String) throws(SQLError) -> [ParsedStatementText]? {
     guard isView(text),
-      case .planned(let query) = try parse(
+      case .planned(.select(var query)) = try parse(
         text, mode: text.hasPrefix(pipesMark) ? [.ansiQuotes, .pipesAsConcat] : .ansiQuotes
       ).statement
     else { return nil }
-    return [ParsedStatementText(statement: query, startByte: 0, lengthBytes: text.utf8.count)]
+    query.viewCollation = UInt16(collation(ofView: text)?.number ?? 0)
+    return [ParsedStatementText(statement: .select(query), startByte: 0, lengthBytes: text.utf8.count)]
   }
 
   // MARK: Tokens

@@ -19,6 +19,8 @@ package struct SelectStatement: Sendable, Hashable {
   package var locking: [LockingClause] = []
   /// nil in PostgreSQL's dialect.
   package var mysql: MySQLMode?
+  /// For the whole query of MySQL's view: the number of the `collation_connection` that it was created with, or 0 if it has none.
+  package var viewCollation: UInt16?
   package init(body: Body) { self.body = body }
 }
 

@@ -62,6 +62,8 @@ extension SQLType {
       }
     }
     if definition?.composite != nil { return Self.recordCollationPrefix + argument.dropFirst(2).dropLast() }
+    // Only MySQL's dialect sorts and groups `json`, as a text whose trailing spaces do not count.
+    if self == .json { return "RTRIM" }
     let stored = stored
     switch stored.oid {
     case SQLType.jsonb.oid: return "PG_JSONB_ORDER"

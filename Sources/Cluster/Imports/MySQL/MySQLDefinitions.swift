@@ -1,5 +1,6 @@
 import Metadata
 import MySQLParser
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -30,7 +31,7 @@ struct MySQLDefinitions: Definitions {
     ]
     return try (tablesAndRoutines() + views() + triggersAndEvents()).compactMap { object in
       .ifFailing(object.subject) {
-        let (sql, mode) = try creation(of: object, definer: nil)
+        let (sql, mode, _) = try creation(of: object, definer: nil)
         _ = try MySQLParser.parse(sql, mode: MySQLMode(modes.filter { mode.contains($0.0) }.map(\.1)))
       }
     }
@@ -122,10 +123,10 @@ struct MySQLDefinitions: Definitions {
     let (session, definer) = (try connect(destination), try definers(destination))
     for object in objects {
       try destination.require(object.subject) {
-        var (sql, mode) = try creation(of: object, definer: definer(object))
+        var (sql, mode, collation) = try creation(of: object, definer: definer(object))
         if isTrial, object.kind == "EVENT" { sql = sql.replacing(" PRESERVE ENABLE ", with: " PRESERVE DISABLE ") }
         if object.kind == "EVENT" { try session.run("SET time_zone = \(session.literal(object.detail))") }
-        try session.run("SET sql_mode = \(session.literal(mode))")
+        try session.run("SET sql_mode = \(session.literal(mode)), collation_connection = '\(collation.name)'")
         try session.run(sql)
       }
     }
@@ -137,7 +138,11 @@ struct MySQLDefinitions: Definitions {
     let (session, cluster, definer) = (try connect(destination), try destination.connect(), try definers(destination))
     let all = views
     try session.run("SET sql_mode = ''")
-    func create(_ view: Object) throws { try session.run(creation(of: view, definer: nil).sql) }
+    func create(_ view: Object) throws {
+      let (sql, _, collation) = try creation(of: view, definer: nil)
+      try session.run("SET collation_connection = '\(collation.name)'")
+      try session.run(sql)
+    }
     // Views may read each other in any order.
     while case let rest = views.filter({ (try? create($0)) == nil }), rest.count < views.count { views = rest }
     for view in views { try destination.require(view.subject) { try create(view) } }
@@ -151,7 +156,7 @@ struct MySQLDefinitions: Definitions {
     }
   }
 
-  private func creation(of object: Object, definer: String?) throws -> (sql: String, mode: String) {
+  private func creation(of object: Object, definer: String?) throws -> (sql: String, mode: String, collation: MySQLCollation) {
     let kind = object.kind
     let row = try (source.run("SHOW CREATE \(kind) \(source.quoted(object.name))").rows.first ?? []).map {
       kind == "TABLE" ? SQLTokens(bytes: $0 ?? [], mode: "").text : String(decoding: $0 ?? [], as: UTF8.self)
@@ -165,7 +170,7 @@ struct MySQLDefinitions: Definitions {
         ("80023 INVISIBLE", "invisible columns"), ("80016 NOT ENFORCED", "checks that are not enforced"),
       ]
       where sql.contains("/*!\(comment) */") { throw ImportFailure("Kunlog lacks \(feature)") }
-      return (sql, "")
+      return (sql, "", .standard)
     }
     if let start = sql.firstRange(of: " DEFINER=")?.upperBound {
       var quote: Character?
@@ -191,7 +196,8 @@ struct MySQLDefinitions: Definitions {
     let tokens = try SQLTokens(sql, mode: mode).removing(database: source.address.database) {
       try tables.map(\.name) + views().map(\.name)
     }
-    return (tokens.text, mode)
+    let collation = try? MySQLCollation.named(row[kind == "VIEW" ? 3 : kind == "EVENT" ? 5 : 4])
+    return (tokens.text, mode, collation ?? .standard)
   }
 
   // MARK: Privileges

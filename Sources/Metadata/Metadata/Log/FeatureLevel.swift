@@ -160,6 +160,8 @@ package enum FeatureLevel {
   package static let collatedAggregates: UInt32 = 21
   /// MySQL's queries have CYCLE, and DISTINCT over several arguments follows the collation of each.
   package static let mysqlQueries: UInt32 = 25
+  /// MySQL's new views keep `collation_connection`. In them and in new defaults, USER() and VERSION() give MySQL's answers.
+  package static let mysqlViews: UInt32 = 26
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.
   package static let joinColumnOrder: UInt32 = 21
 }

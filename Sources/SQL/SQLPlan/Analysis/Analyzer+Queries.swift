@@ -8,8 +8,9 @@ extension Analyzer {
   func analyzeQuery(
     _ statement: SelectStatement, parent: Scope, keepsUnknown: Bool = false
   ) throws(SQLError) -> Query {
-    let outer = (clause, hasAggregates, hasWindows, setReturningRelations, mysql)
-    defer { (clause, hasAggregates, hasWindows, setReturningRelations, mysql) = outer }
+    let outer = (clause, hasAggregates, hasWindows, setReturningRelations, mysql, viewCollation)
+    defer { (clause, hasAggregates, hasWindows, setReturningRelations, mysql, viewCollation) = outer }
+    viewCollation = statement.viewCollation ?? viewCollation
     (mysql, parent.subqueryClause) = (statement.mysql, clause)
     (hasAggregates, hasWindows, setReturningRelations) = (false, false, [])
     let scope = Scope(parent: parent)
@@ -169,7 +170,7 @@ extension Analyzer {
     if mysql != nil, case .select(let select) = query.body { return select.targets[index] }
     // A nested operation keeps the collation that its columns or COLLATE have given it.
     if mysql != nil, query.columns[index].type.collation != nil,
-      query.values(ofColumn: index).contains(where: { !$0.relations.isEmpty || $0.hasExplicitCollation })
+      query.values(ofColumn: index).contains(where: { !$0.relations.isEmpty && !literals.givesWay($0) || $0.hasExplicitCollation })
     {
       return .column(relation: query.outputRelation, index: index, query.columns[index].type)
     }

@@ -19,6 +19,7 @@ extension Analyzer {
     let targetLocations = columnLocations
     if !keepsUnknown {
       for index in targets.indices {
+        columns[index].isUntypedNull = mysql != nil && literals.isUntypedNull(targets[index])
         targets[index] = try typing.resolveUnknown(targets[index])
         columns[index].type = targets[index].type
       }
@@ -38,7 +39,10 @@ extension Analyzer {
     }
     let otherLocations = columnLocations
     clause = .groupBy
-    let sets = try groupingSets(core, targets, columns, scope)
+    var sets = try groupingSets(core, targets, columns, scope)
+    if mysql != nil, sets.count > 1, sets[0].count < sets.count - 1 {
+      sets = try rollupOverRepeatedKeys(core, &targets, &having, columns, scope) ?? sets
+    }
     var groupBy: [TypedExpression] = []
     for key in sets.joined() where !groupBy.contains(key) { groupBy.append(key) }
     // GROUP BY () creates one group, like an aggregate or HAVING alone.
@@ -176,6 +180,36 @@ extension Analyzer {
       if !core.isGroupByDistinct || !sets.contains(where: { Set($0) == Set(set) }) { sets.append(set) }
     }
     return sets
+  }
+
+  /// In MySQL's WITH ROLLUP, a repeated key is a level of its own, whose totals have NULL in the column that it names.
+  private func rollupOverRepeatedKeys(
+    _ core: SelectCore, _ targets: inout [TypedExpression], _ having: inout TypedExpression?, _ columns: [Query.Column],
+    _ scope: Scope
+  ) throws(SQLError) -> [[TypedExpression]]? {
+    var (keys, copies, written) = ([TypedExpression](), [TypedExpression: TypedExpression](), targets)
+    var named: [Int: TypedExpression] = [:]
+    for item in try groupingSets(core.groupBy)[0] {
+      let value = try targetOrInput(item, .groupBy, core, written, columns, scope)
+      guard value.literal == nil else { return nil }
+      var key = value
+      while keys.contains(key) { key = typing.declaring(typing.retyped(key, key.type), as: typing.declaredType(of: value)) }
+      keys.append(key)
+      let places = written.indices.filter { written[$0] == value }
+      let place: Int? =
+        switch item {
+        case .constant(.integer(let position), _): Int(position) - 1
+        case .column(let name, _, _): places.first { isSameName(columns[$0].name, name[0]) } ?? places.first
+        default: places.first
+        }
+      if let place { named[place] = key }
+      if place == places.first { copies[value] = key }
+    }
+    func replaced(_ part: TypedExpression) -> TypedExpression {
+      if case .aggregate = part { part } else { copies[part] ?? part.mapChildren(replaced) }
+    }
+    (targets, having) = (written.indices.map { named[$0] ?? replaced(written[$0]) }, having.map(replaced))
+    return (0...keys.count).reversed().map { Array(keys.prefix($0)) }
   }
 
   /// A select list or RETURNING, with `*` expanded.

@@ -16,9 +16,9 @@ final class Analyzer: AnalyzerPart {
   var latin1Uses = Latin1Bytes.Uses()
   var isInOlderExpression: Bool { expressionLevel == 0 }
   var hasRevisedColumns: Bool {
-    min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.revisedColumns
+    follows(level: FeatureLevel.revisedColumns)
   }
-  var hasMySQLOrders: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlOrders }
+  var hasMySQLOrders: Bool { follows(level: FeatureLevel.mysqlOrders) }
   /// The column whose default is being analysed, and the calls of `RAND(seed)` so far. Together they name a series.
   var randomSeries = (column: "", count: 0)
   /// For each subquery that `drawingForEachRow` has correlated, the query as it was written.
@@ -46,10 +46,14 @@ final class Analyzer: AnalyzerPart {
   var accessPlaces: [Int: Int] = [:]
   /// The owner of the view whose query is being analysed.
   var viewOwner: ObjectID?
+  /// That view's `SelectStatement.viewCollation`.
+  var viewCollation: UInt16?
   /// Columns and names of common tables, by id.
   var commonTables: [(name: String, columns: [RangeTable.Column])] = []
   /// The queries of those that are not recursive.
   var commonQueries: [Int: Query] = [:]
+  /// The first terms of the recursive ones.
+  var firstTerms: [Int: Query] = [:]
   /// For the proposed row of an upsert: the entry of its table.
   var proposedRows: [Int: Int] = [:]
   /// The clause being analysed, which determines messages and the allowed expressions.

@@ -66,6 +66,8 @@ struct RangeTable {
   }
 
   private(set) var entries: [Entry] = []
+  /// Whether a query of MySQL's dialect has MIN or MAX; see `FirstRows`.
+  var hasMySQLExtremes = false
 
   mutating func add(_ entry: Entry) -> Int {
     entries.append(entry)

@@ -46,6 +46,7 @@ extension SessionInfo {
 extension SQLType {
   /// The collation with which GROUP BY, DISTINCT and UNION find equal values; nil if their bytes tell.
   var equalityCollation: String? {
+    if self == .json { return sqliteOrderCollation }
     guard isArray || composite != nil else { return sqliteCollation }
     // After ADD ATTRIBUTE, older values of a composite type have fewer fields. A float in an array may be -0.
     let hasSeveralForms = hasPart {

@@ -134,13 +134,13 @@ struct DateCalls: AnalyzerPart {
 
   /// The type that such a text has in arithmetic, if its scale is fixed.
   func doubleType(ofText value: TypedExpression) -> MySQLType? {
-    value.marked(as: "_date_text").flatMap(typing.declaredType)
+    value.operands(of: "_date_text")?.first.flatMap(typing.declaredType)
   }
 
   /// The digits of such a text as a decimal; nil for other values.
   func number(ofText value: TypedExpression) throws(SQLError) -> TypedExpression? {
-    guard let text = value.marked(as: "_date_text") else { return nil }
-    return try typing.mysqlFunction("_date_number", [text.marked(as: "declared") ?? text])
+    guard let text = value.operands(of: "_date_text")?.first else { return nil }
+    return try typing.mysqlFunction("_date_number", [text.operands(of: "declared")?.first ?? text])
   }
 
   /// ROUND, TRUNCATE, FLOOR or CEILING of a time or timestamp; nil for other calls.
@@ -210,11 +210,4 @@ struct DateCalls: AnalyzerPart {
 
 extension AnalyzerPart {
   var dates: DateCalls { DateCalls(analyzer: analyzer) }
-}
-
-extension TypedExpression {
-  /// The first argument, if this is a call of that name.
-  func marked(as name: String) -> TypedExpression? {
-    if case .call(let call) = self, call.signature.name == name { call.arguments.first } else { nil }
-  }
 }

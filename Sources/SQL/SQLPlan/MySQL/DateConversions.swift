@@ -81,7 +81,7 @@ struct DateConversions: AnalyzerPart {
   /// The value with the zero date that a cast shows as NULL. An expression that may be a group's key stays as it is.
   func unmarked(_ value: TypedExpression) -> TypedExpression {
     guard value.relations.isEmpty || isInCondition else { return value }
-    return value.marked(as: "_nonzero") ?? value.marked(as: "_date_text")?.unwrapped ?? value
+    return value.operands(of: "_nonzero")?.first ?? value.operands(of: "_date_text")?.first?.unwrapped ?? value
   }
 
   /// A comparison also sees the invalid date that a cast shows as NULL.
@@ -158,7 +158,7 @@ extension AnalyzerPart {
 
 extension Analyzer {
   /// False in a stored expression from before that level, whose results must not change.
-  var hasRevisedDates: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlDates }
+  var hasRevisedDates: Bool { follows(level: FeatureLevel.mysqlDates) }
 }
 
 extension MySQLMode {

@@ -16,6 +16,7 @@ struct KeepScanOrder {
   /// Whether unsorted scans of partitioned tables are merged too. Clients that page by `key > last LIMIT n` rely on it.
   let mergesPartitions: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
+  var firstRows: FirstRows { FirstRows(rewriter: rewriter) }
 
   func apply(to root: Query) -> Query {
     // SQLite cannot sort the terms of a recursion.
@@ -125,7 +126,7 @@ struct KeepScanOrder {
     guard select.distinct == .all, !others.isEmpty, shared.isDisjoint(with: query.ownRelations) else { return false }
     var grouped = select
     grouped.groupBy = select.targets
-    return !fixedInGroups(grouped).isSuperset(of: rangeTable.columns(in: others, of: Set(query.ownRelations)))
+    return !firstRows.fixedInGroups(grouped).isSuperset(of: rangeTable.columns(in: others, of: Set(query.ownRelations)))
   }
 
   private func readsSubquery(_ query: Query) -> Bool {
@@ -151,7 +152,7 @@ struct KeepScanOrder {
   private func groupsShowOrder(_ query: Query, _ select: Select) -> Bool {
     if select.distinct == .all, select.targets.contains(where: \.type.isFoldedText) { return true }
     guard select.isGrouped else { return false }
-    return select.groupBy.contains(where: \.type.isFoldedText) || showsFirstRows(query, select)
+    return select.groupBy.contains(where: \.type.isFoldedText) || firstRows.areShown(query, select)
       || query.ownExpressions.flatMap(\.aggregates).contains {
         Self.lists.contains($0.signature.name) || $0.type.isFoldedText
       }
@@ -186,50 +187,13 @@ struct KeepScanOrder {
     let groups = select.groupOrder(in: given)
     let (query, keys) = (orderingAggregates(given, select, groups), keys(select, after: groups))
     guard query == given, !keys.isEmpty, canSortRows(query, select) else { return query }
-    return showsFirstRows(query, select) || query.ownExpressions.contains(where: \.drawsFromSeries)
+    return firstRows.areShown(query, select) || query.ownExpressions.contains(where: \.drawsFromSeries)
       ? rewriter.overSortedRows(query, select, by: keys) : query
   }
 
   /// Grouping sets share their subqueries, which cannot name the sorted rows of each.
   func canSortRows(_ query: Query, _ select: Select) -> Bool {
     shared.isDisjoint(with: query.ownRelations) || !select.outputs(query).contains(where: \.hasSubquery)
-  }
-
-  /// Whether it has a column outside of aggregates that can differ within a group.
-  private func showsFirstRows(_ query: Query, _ select: Select) -> Bool {
-    let fixed = fixedInGroups(select)
-    func varies(_ part: TypedExpression) -> Bool {
-      if fixed.contains(part) { return false }
-      switch part {
-      case .aggregate: return false
-      case .column, .subquery: return !fixed.isSuperset(of: rangeTable.columns(in: [part], of: Set(query.ownRelations)))
-      default: return part.children.contains(where: varies)
-      }
-    }
-    return select.outputs(query).contains(where: varies)
-  }
-
-  /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.
-  func fixedInGroups(_ select: Select) -> Set<TypedExpression> {
-    let conditions = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
-    var (fixed, count) = (Set(select.groupBy), -1)
-    while count < fixed.count {
-      count = fixed.count
-      for case .call(let call) in conditions where call.signature.name == "=" {
-        let sides = call.arguments.map(\.unwrapped)
-        if sides.contains(where: { fixed.contains($0) || $0.isRowIndependent }) { fixed.formUnion(sides) }
-      }
-      for id in select.from.flatMap(\.relations) {
-        guard case .table(let table) = rangeTable[id].source, let key = rewriter.image.rowKey(of: table.id) else {
-          continue
-        }
-        let columns = rangeTable[id].columns.enumerated().map {
-          TypedExpression.column(relation: id, index: $0, $1.type)
-        }
-        if key.parts.allSatisfy({ fixed.contains(columns[$0.column - 1]) }) { fixed.formUnion(columns) }
-      }
-    }
-    return fixed
   }
 
   /// GROUP_CONCAT, JSON_ARRAYAGG and JSON_OBJECTAGG.

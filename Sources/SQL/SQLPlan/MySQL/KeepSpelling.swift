@@ -23,7 +23,7 @@ struct KeepSpelling {
     let calls = query.ownExpressions.flatMap(\.aggregates).withoutRepeats
     let extremes = calls.filter { ["min", "max"].contains($0.signature.name) }
     let lists = calls.filter { $0.signature.name == "string_agg" }
-    let fixed = order.fixedInGroups(select).map { Self.key($0, isDescending: false) }
+    let fixed = order.firstRows.fixedInGroups(select).map { Self.key($0, isDescending: false) }
     func varies(_ value: TypedExpression) -> Bool {
       value.type.isFoldedText
         && value.relations.intersection(query.ownRelations).contains { id in

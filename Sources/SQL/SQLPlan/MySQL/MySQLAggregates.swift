@@ -119,6 +119,7 @@ struct MySQLAggregates: AnalyzerPart {
 
   /// MIN or MAX of any type, over the argument of this COUNT.
   private func extreme(_ name: String, like count: TypedExpression) -> TypedExpression {
+    analyzer.rangeTable.hasMySQLExtremes = true
     let type = count.children.first?.type ?? .text
     let signature = FunctionSignature.extreme(name, of: type)
     switch count {

@@ -21,10 +21,8 @@ package struct MySQLSettings: Sendable, Hashable {
 }
 
 extension Analyzer {
-  /// Whether a value depends on a stored program's variables or on a function, which have their own collations.
-  func readsProgram(_ value: TypedExpression) -> Bool {
-    variables != nil && (value.callsRoutine || value.contains { if case .parameter = $0 { true } else { false } })
-  }
+  /// Whether the rules of a feature level apply. They do not in an older stored expression, whose results must not change.
+  func follows(level: UInt32) -> Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= level }
 
   /// The defaults within a stored expression. Reading them makes the plan depend on them.
   var mysqlSettings: MySQLSettings {
@@ -32,7 +30,9 @@ extension Analyzer {
     var settings = planner.session.mysql
     dependencies.mysqlSettings = settings
     if let program = planner.session.variables { settings.collation = program.collation }
-    if viewDepth > 0 { settings.collation = nil }
+    if let number = viewCollation.map(Int.init) {
+      settings.collation = number == 0 || number == MySQLCollation.standard.number ? nil : number
+    }
     return settings
   }
 }

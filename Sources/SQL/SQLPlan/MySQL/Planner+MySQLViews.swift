@@ -59,6 +59,11 @@ extension Planner {
   }
 }
 
+extension ViewDefinition {
+  /// The collation of its literals.
+  package var mysqlCollation: MySQLCollation { MySQLParser.collation(ofView: query) ?? .standard }
+}
+
 extension Query {
   /// The names of its columns in MySQL's view. A column that is named by its text gives way to another of that name.
   var uniqueNames: [String] {

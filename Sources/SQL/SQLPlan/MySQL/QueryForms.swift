@@ -14,6 +14,7 @@ struct QueryForms: AnalyzerPart {
     let (name, a) = (call.name[0], call.arguments)
     guard let over = call.over else {
       switch (name, a.count) {
+      case (_, 0): return try sessionValue(name)
       case ("default", 1): return try defaultValue(of: a[0])
       case ("last_value", 1...):
         // Each test is true, but SQLite has to compute its value.
@@ -34,6 +35,25 @@ struct QueryForms: AnalyzerPart {
       return try percentile(name, a[0], of: call.orderBy[0], over)
     default: return nil
     }
+  }
+
+  /// USER() and the like in a view or a default; nil for other functions. Elsewhere, the parser has put in their values.
+  private func sessionValue(_ name: String) throws(SQLError) -> TypedExpression? {
+    guard analyzer.viewCollation != 0, analyzer.follows(level: FeatureLevel.mysqlViews) else { return nil }
+    let parts: [TypedExpression]
+    switch name {
+    case "connection_id": return try typing.builtIn("pg_backend_pid")
+    case "version": parts = [.text(mysqlServerVersion)]
+    case "current_user":
+      let definer = analyzer.expressionLevel == nil ? analyzer.viewOwner.flatMap { planner.image.roles[$0] } : nil
+      if let definer { analyzer.dependencies.registered[definer.id] = definer.name }
+      parts = [try definer.map { .text($0.name) } ?? typing.builtIn(name), .text("@%")]
+    case "user", "session_user", "system_user":
+      let host = try typing.builtIn("host", typing.builtIn("inet_client_addr"))
+      parts = [try typing.builtIn("session_user"), .text("@"), .coalesce([host, .text("%")], .text)]
+    default: return nil
+    }
+    return try typing.mysqlFunction("concat", parts)
   }
 
   private func defaultValue(of argument: Expression) throws(SQLError) -> TypedExpression {

@@ -6,7 +6,7 @@ import SQLTypes
 
 extension Analyzer {
   /// False in a stored expression from before that level, whose results must not change.
-  var hasRareCalls: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.rareFunctions }
+  var hasRareCalls: Bool { follows(level: FeatureLevel.rareFunctions) }
 }
 
 /// MySQL's calls that begin at `FeatureLevel.rareFunctions`. Most end in one of `RareMySQLFunctions`.

@@ -5,7 +5,7 @@ import SQLTypes
 
 extension Analyzer {
   /// False in a stored expression from before that level, whose results must not change.
-  var hasRevisedCalls: Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= FeatureLevel.mysqlFunctions }
+  var hasRevisedCalls: Bool { follows(level: FeatureLevel.mysqlFunctions) }
 }
 
 /// MySQL's calls and casts that begin at `FeatureLevel.mysqlFunctions` and are more than a `MySQLFunction`.

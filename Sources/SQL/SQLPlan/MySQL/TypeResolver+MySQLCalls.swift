@@ -275,6 +275,7 @@ extension TypeResolver {
     var value = try type.name == .bigint && value.kind == .double ? builtIn("round", number(value)) : value
     if value.type.isUUID, type.stored == .bytea { value = try uuids.bytes(value) }
     value = try CharacterSetCalls(analyzer: analyzer).recoded(value, to: type.collation)
+    var type = analyzer.literals.target(type, ofCasting: value)
     if let result = try RevisedCalls(analyzer)?.cast(value, to: type) { return result }
     switch type.name {
     case .bigint where type.isUnsigned:
@@ -292,7 +293,6 @@ extension TypeResolver {
       guard type.length ?? 0 <= 65_535 || analyzer.hasRareCalls else {
         throw SQLError(mysql: 1074, "A length above 65535 needs feature level \(FeatureLevel.rareFunctions)")
       }
-      var type = type
       type.hasUUIDOrder = type.name == .uuid && analyzer.hasMySQLOrders
       let string = try value.kind.isNumber ? converted(value, to: type.name == .binary ? .bytea : .text) : value
       return try fitted(string, type, analyzer.available(type.stored), column: "CAST", [])

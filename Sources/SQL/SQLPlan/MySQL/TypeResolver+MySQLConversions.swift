@@ -146,13 +146,10 @@ extension TypeResolver {
   /// The collation in which texts are compared. Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
   func mysqlCollation(_ values: [TypedExpression], isCompared: Bool = false) throws(SQLError) -> TextCollation? {
     let texts = values.filter { $0.kind == .text }
-    let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation || hasDeclaredCollation($0) }
-    if isCompared, strong.isEmpty, let number = analyzer.mysqlSettings.collation,
-      values.allSatisfy({ $0.relations.isEmpty && !$0.hasSubquery }), !texts.contains(where: analyzer.readsProgram)
-    {
-      return MySQLCollation.all.first { $0.number == number }?.order
+    let strong = texts.filter {
+      !$0.relations.isEmpty && !analyzer.literals.givesWay($0) || $0.hasExplicitCollation || hasDeclaredCollation($0)
     }
-    let found = try collations(of: strong)
+    let found = try strong.isEmpty ? analyzer.literals.collations(of: texts, isCompared: isCompared) : collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
     var folded = found.min { (Self.rank($0), $0.former.oid) < (Self.rank($1), $1.former.oid) }
     // An older column keeps its rules and its index, also beside COLLATE.
@@ -162,7 +159,7 @@ extension TypeResolver {
     if folded == .folded, isCompared, RevisedCollations(analyzer: analyzer).followForeignKey(strong) {
       folded = .general
     }
-    return found.first { !$0.isFolded } ?? folded ?? (strong.isEmpty ? analyzer.available(.general) : nil)
+    return found.first { !$0.isFolded } ?? folded
   }
 
   /// Whether a text gets a collation other than the default from a variable or a stored function.
@@ -180,7 +177,7 @@ extension TypeResolver {
 
   /// The type of the branches of CASE, COALESCE or UNION.
   func mysqlCommonType(_ all: [TypedExpression]) throws(SQLError) -> SQLType {
-    let values = all.filter { !$0.isNullLiteral || $0.type != .unknown }
+    let values = all.filter { !analyzer.literals.isUntypedNull($0) }
     let kinds = Set(values.map(\.kind))
     guard let first = values.first else { return .text }
     if first.kind != .text, first.type != .numeric,

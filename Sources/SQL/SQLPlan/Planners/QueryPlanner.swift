@@ -53,6 +53,9 @@ final class QueryPlanner {
       let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
     }
+    if written.hasMySQLExtremes {
+      query = rewriter.rewrite(query) { query, _ in FirstRows(rewriter: rewriter).besideExtremes(query) }
+    }
     if isMySQL { query = SortGroups(rewriter: rewriter).apply(to: query) }
     (self.query, rangeTable, self.isMySQL) = (query, rewriter.rangeTable, isMySQL)
     parts = QueryParts(of: query, rangeTable)

@@ -198,6 +198,8 @@ extension WriteAnalyzer {
     let scope = Scope(parent: nil)
     scope.items = [target.item(alias?.name)]
     analyzer.mysql = select.mysql
+    let outerCollation = exchange(&analyzer.viewCollation, with: select.viewCollation)
+    defer { analyzer.viewCollation = outerCollation }
     if let condition = core.condition {
       target.conditions.append(
         (view.name, try typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: -1), false))

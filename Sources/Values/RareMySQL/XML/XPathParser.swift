@@ -155,7 +155,9 @@ struct XPathParser {
     guard Double(digits)?.isFinite == true else {
       throw SQLError(mysql: 1367, "Illegal double '\(digits.prefix(32))' value found during parsing")
     }
-    return .constant(XPathValue(number: digits))
+    guard !digits.utf8.contains(UInt8(ascii: ".")) else { return .constant(XPathValue(number: digits)) }
+    // As in MariaDB, an integer is read without a sign, and then used with one.
+    return .constant(.integer(Int64(truncatingIfNeeded: UInt64(digits) ?? .max)))
   }
 
   private mutating func call(_ name: String) throws(SQLError) -> XPath {

@@ -83,7 +83,7 @@ extension TypeResolver {
     guard !collated.isEmpty else { return [] }
     let explicit = collated.filter(\.hasExplicitCollation)
     var found: [TextCollation] = []
-    for collation in (explicit.isEmpty ? collated : explicit).compactMap(\.type.collation)
+    for collation in (explicit.isEmpty ? analyzer.literals.deciding(collated) : explicit).compactMap(\.type.collation)
     where !found.contains(collation) {
       found.append(collation)
     }

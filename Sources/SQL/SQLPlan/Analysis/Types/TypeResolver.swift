@@ -321,7 +321,7 @@ struct TypeResolver: AnalyzerPart {
     if mysql != nil {
       let value = try convertedBranch(expression, to: type)
       let differs = expression.type.isFolded && type.category == .string && type.folding != expression.type.folding
-      return differs ? .collate(value, type.folding ?? .binary) : value
+      return differs ? analyzer.literals.collating(value, by: type.folding ?? .binary) : value
     }
     guard canCoerce(expression.type, type, .implicit) else {
       throw failure(
@@ -335,7 +335,7 @@ struct TypeResolver: AnalyzerPart {
   func resolveUnknown(_ expression: TypedExpression) throws(SQLError) -> TypedExpression {
     guard expression.type.oid == SQLType.unknown.oid else { return expression }
     let text = try coerce(expression, to: .text, .implicit)
-    return mysql == nil ? text : retyped(text, .text.with(collation: analyzer.available(.general)))
+    return mysql == nil ? text : retyped(text, .text.with(collation: analyzer.literals.collation))
   }
 
   // MARK: - Assignment

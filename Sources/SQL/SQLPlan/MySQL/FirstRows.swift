@@ -1,0 +1,57 @@
+import SQLTypes
+
+/// In MySQL's dialect, a column outside of GROUP BY and aggregates comes from the group's first row.
+struct FirstRows {
+  let rewriter: Rewriter
+  private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  /// SQLite takes such columns from the row that decides the query's last MIN or MAX. So this adds a MIN that the first row decides.
+  func besideExtremes(_ query: Query) -> Query? {
+    guard case .select(var select) = query.body, select.hasAggregates,
+      query.ownExpressions.flatMap(\.aggregates).contains(where: { ["min", "max"].contains($0.signature.name) }),
+      areShown(query, select)
+    else { return nil }
+    let first = TypedExpression.AggregateCall(
+      signature: .extreme("min", of: .bool), arguments: [.constant(.boolean(true), .bool)], isStar: false,
+      isDistinct: false, orderBy: [], type: .bool)
+    select.having = .all((select.having?.conjuncts ?? []) + [.coalesce([.aggregate(first)] + first.arguments, .bool)])
+    return query.with(select)
+  }
+
+  /// Whether it has a column outside of aggregates that can differ within a group.
+  func areShown(_ query: Query, _ select: Select) -> Bool {
+    let fixed = fixedInGroups(select)
+    func varies(_ part: TypedExpression) -> Bool {
+      if fixed.contains(part) { return false }
+      switch part {
+      case .aggregate: return false
+      case .column, .subquery: return !fixed.isSuperset(of: rangeTable.columns(in: [part], of: Set(query.ownRelations)))
+      default: return part.children.contains(where: varies)
+      }
+    }
+    return select.outputs(query).contains(where: varies)
+  }
+
+  /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.
+  func fixedInGroups(_ select: Select) -> Set<TypedExpression> {
+    let conditions = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
+    var (fixed, count) = (Set(select.groupBy), -1)
+    while count < fixed.count {
+      count = fixed.count
+      for case .call(let call) in conditions where call.signature.name == "=" {
+        let sides = call.arguments.map(\.unwrapped)
+        if sides.contains(where: { fixed.contains($0) || $0.isRowIndependent }) { fixed.formUnion(sides) }
+      }
+      for id in select.from.flatMap(\.relations) {
+        guard case .table(let table) = rangeTable[id].source, let key = rewriter.image.rowKey(of: table.id) else {
+          continue
+        }
+        let columns = rangeTable[id].columns.enumerated().map {
+          TypedExpression.column(relation: id, index: $0, $1.type)
+        }
+        if key.parts.allSatisfy({ fixed.contains(columns[$0.column - 1]) }) { fixed.formUnion(columns) }
+      }
+    }
+    return fixed
+  }
+}

@@ -1,0 +1,91 @@
+import Metadata
+import MySQLValues
+import SQLTypes
+
+/// MySQL's literals give way to columns, also through functions, subqueries and views: a string gives up `collation_connection`,
+/// and NULL takes any type.
+struct Literals: AnalyzerPart {
+  let analyzer: Analyzer
+
+  /// The order of `collation_connection`; nil if it is that of the default.
+  private var connection: TextCollation? {
+    guard analyzer.mysqlSettings.collation != nil else { return nil }
+    let order = CharacterSetCalls(analyzer: analyzer).connection.order
+    return order == .general ? nil : order
+  }
+
+  /// The collation in the type of a literal. One of latin1 would also change its bytes, so it applies only to comparisons.
+  var collation: TextCollation {
+    connection.flatMap { $0.name.hasPrefix("latin1") ? nil : $0 } ?? analyzer.available(.general)
+  }
+
+  /// The collations that compete among texts of which none has its own.
+  func collations(of texts: [TypedExpression], isCompared: Bool) -> [TextCollation] {
+    let own = isCompared ? connection ?? collation : collation
+    guard own.former == .folded || texts.allSatisfy(isCoercible) else { return [analyzer.available(.general)] }
+    // A view's literals keep the view's collation.
+    let found = texts.map { $0.relations.isEmpty || $0.type.collation == collation ? own : $0.type.collation ?? own }
+    return found.isEmpty ? [own] : found
+  }
+
+  /// Whether a text has a collation only from literals, and must give it up. The default collation gives way in any case.
+  func givesWay(_ text: TypedExpression) -> Bool {
+    guard let order = text.type.collation, order.former != .folded || connection != nil else { return false }
+    return isCoercible(text)
+  }
+
+  /// The text in another collation. For a literal, that must not count as a COLLATE clause.
+  func collating(_ text: TypedExpression, by order: TextCollation) -> TypedExpression {
+    givesWay(text) && order.isFolded ? typing.retyped(text, text.type.with(collation: order)) : .collate(text, order)
+  }
+
+  /// A cast to a text leaves `collation_connection` to a literal or a number.
+  func target(_ type: MySQLType, ofCasting value: TypedExpression) -> MySQLType {
+    guard type.collation == .standard, collation == connection, isCoercible(value) else { return type }
+    var type = type
+    type.collation = CharacterSetCalls(analyzer: analyzer).connection
+    return type
+  }
+
+  /// The operands that decide the collation of a result.
+  func deciding(_ operands: [TypedExpression]) -> [TypedExpression] {
+    guard mysql != nil, operands.contains(where: { $0.type.collation != operands[0].type.collation }) else { return operands }
+    let strong = operands.filter { !isCoercible($0) }
+    return strong.isEmpty ? operands : strong
+  }
+
+  /// Whether all texts in the value come from literals or numbers. False in older views and in stored expressions.
+  func isCoercible(_ value: TypedExpression) -> Bool {
+    guard analyzer.expressionLevel == nil, analyzer.viewCollation != 0 else { return false }
+    guard value.kind == .text else { return value.kind != .bytes && value.kind != .other || value.relations.isEmpty }
+    switch value {
+    case .column, .subquery:
+      return source(of: value).map { $0.query.values(ofColumn: $0.index).allSatisfy(isCoercible) } ?? false
+    case .collate: return false
+    case .parameter: return analyzer.variables == nil
+    case .call(let call) where call.isRoutine || call.declared?.collation != nil: return false
+    case .aggregate(let call): return call.arguments.allSatisfy(isCoercible)
+    case .window(let call): return call.arguments.allSatisfy(isCoercible)
+    default: return value.children.allSatisfy(isCoercible)
+    }
+  }
+
+  /// Whether it is the literal NULL, or a subquery's column that shows it.
+  func isUntypedNull(_ value: TypedExpression) -> Bool {
+    guard value.type == .text else { return value.type == .unknown && value.isNullLiteral }
+    guard analyzer.viewCollation != 0, let (query, index) = source(of: value), case .select = query.body else { return false }
+    return query.columns[index].isUntypedNull
+  }
+
+  private func source(of value: TypedExpression) -> (query: Query, index: Int)? {
+    if case .subquery(let subquery) = value { return (subquery.query, 0) }
+    guard case .column(let relation, let index, _) = value, analyzer.rangeTable.entries.indices.contains(relation) else { return nil }
+    var query = analyzer.query(ofRelation: relation)
+    if case .commonTable(let id) = analyzer.rangeTable[relation].source { query = query ?? analyzer.firstTerms[id] }
+    return query.flatMap { index < $0.columns.count ? ($0, index) : nil }
+  }
+}
+
+extension Analyzer {
+  var literals: Literals { Literals(analyzer: self) }
+}
