@@ -113,7 +113,9 @@ package struct MySQLParser {
 
   /// nil for a view from before `FeatureLevel.mysqlViews`, or of PostgreSQL's dialect.
   package static func collation(ofView text: String) -> MySQLCollation? {
-    guard isView(text), case let rest = text.dropFirst(endOfMarks(text)), rest.hasPrefix(collationMark) else { return nil }
+    guard isView(text), case let rest = text.dropFirst(endOfMarks(text)), rest.hasPrefix(collationMark) else {
+      return nil
+    }
     return try? .named(String(rest.dropFirst(collationMark.count).prefix { $0 != "*" }))
   }
 

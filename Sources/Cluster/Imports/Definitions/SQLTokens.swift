@@ -86,7 +86,9 @@ struct SQLTokens {
   /// The text without spacing, backticks and doubled parentheses. Equal results have the same meaning.
   func normalized(ignoresCase: Bool) -> String {
     var (words, open, closed) = ([String](), [Int](), 0..<0)
-    for token in tokens where token.utf8.first ?? 0 > 32 && token != "/*mysql*/" && token != "/*joins*/" && !token.hasPrefix("/*collation ") {
+    for token in tokens
+    where token.utf8.first ?? 0 > 32 && token != "/*mysql*/" && token != "/*joins*/" && !token.hasPrefix("/*collation ")
+    {
       let isQuoted = [39, 34].contains(token.utf8.first)
       if isQuoted, words.last == "_utf8mb4" { words.removeLast() }
       if token == "(" { open.append(words.count) }

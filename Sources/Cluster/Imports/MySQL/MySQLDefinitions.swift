@@ -156,7 +156,9 @@ struct MySQLDefinitions: Definitions {
     }
   }
 
-  private func creation(of object: Object, definer: String?) throws -> (sql: String, mode: String, collation: MySQLCollation) {
+  private func creation(of object: Object, definer: String?) throws -> (
+    sql: String, mode: String, collation: MySQLCollation
+  ) {
     let kind = object.kind
     let row = try (source.run("SHOW CREATE \(kind) \(source.quoted(object.name))").rows.first ?? []).map {
       kind == "TABLE" ? SQLTokens(bytes: $0 ?? [], mode: "").text : String(decoding: $0 ?? [], as: UTF8.self)

@@ -170,7 +170,9 @@ extension Analyzer {
     if mysql != nil, case .select(let select) = query.body { return select.targets[index] }
     // A nested operation keeps the collation that its columns or COLLATE have given it.
     if mysql != nil, query.columns[index].type.collation != nil,
-      query.values(ofColumn: index).contains(where: { !$0.relations.isEmpty && !literals.givesWay($0) || $0.hasExplicitCollation })
+      query.values(ofColumn: index).contains(where: {
+        !$0.relations.isEmpty && !literals.givesWay($0) || $0.hasExplicitCollation
+      })
     {
       return .column(relation: query.outputRelation, index: index, query.columns[index].type)
     }

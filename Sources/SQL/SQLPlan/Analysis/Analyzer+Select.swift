@@ -193,7 +193,9 @@ extension Analyzer {
       let value = try targetOrInput(item, .groupBy, core, written, columns, scope)
       guard value.literal == nil else { return nil }
       var key = value
-      while keys.contains(key) { key = typing.declaring(typing.retyped(key, key.type), as: typing.declaredType(of: value)) }
+      while keys.contains(key) {
+        key = typing.declaring(typing.retyped(key, key.type), as: typing.declaredType(of: value))
+      }
       keys.append(key)
       let places = written.indices.filter { written[$0] == value }
       let place: Int? =

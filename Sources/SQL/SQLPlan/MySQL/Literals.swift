@@ -49,7 +49,9 @@ struct Literals: AnalyzerPart {
 
   /// The operands that decide the collation of a result.
   func deciding(_ operands: [TypedExpression]) -> [TypedExpression] {
-    guard mysql != nil, operands.contains(where: { $0.type.collation != operands[0].type.collation }) else { return operands }
+    guard mysql != nil, operands.contains(where: { $0.type.collation != operands[0].type.collation }) else {
+      return operands
+    }
     let strong = operands.filter { !isCoercible($0) }
     return strong.isEmpty ? operands : strong
   }
@@ -73,13 +75,16 @@ struct Literals: AnalyzerPart {
   /// Whether it is the literal NULL, or a subquery's column that shows it.
   func isUntypedNull(_ value: TypedExpression) -> Bool {
     guard value.type == .text else { return value.type == .unknown && value.isNullLiteral }
-    guard analyzer.viewCollation != 0, let (query, index) = source(of: value), case .select = query.body else { return false }
+    guard analyzer.viewCollation != 0, let (query, index) = source(of: value), case .select = query.body else {
+      return false
+    }
     return query.columns[index].isUntypedNull
   }
 
   private func source(of value: TypedExpression) -> (query: Query, index: Int)? {
     if case .subquery(let subquery) = value { return (subquery.query, 0) }
-    guard case .column(let relation, let index, _) = value, analyzer.rangeTable.entries.indices.contains(relation) else { return nil }
+    guard case .column(let relation, let index, _) = value, analyzer.rangeTable.entries.indices.contains(relation)
+    else { return nil }
     var query = analyzer.query(ofRelation: relation)
     if case .commonTable(let id) = analyzer.rangeTable[relation].source { query = query ?? analyzer.firstTerms[id] }
     return query.flatMap { index < $0.columns.count ? ($0, index) : nil }

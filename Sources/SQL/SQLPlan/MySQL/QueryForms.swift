@@ -47,7 +47,8 @@ struct QueryForms: AnalyzerPart {
     case "current_user":
       let definer = analyzer.expressionLevel == nil ? analyzer.viewOwner.flatMap { planner.image.roles[$0] } : nil
       if let definer { analyzer.dependencies.registered[definer.id] = definer.name }
-      parts = [try definer.map { .text($0.name) } ?? typing.builtIn(name), .text("@%")]
+      let user = if let definer { TypedExpression.text(definer.name) } else { try typing.builtIn(name) }
+      parts = [user, .text("@%")]
     case "user", "session_user", "system_user":
       let host = try typing.builtIn("host", typing.builtIn("inet_client_addr"))
       parts = [try typing.builtIn("session_user"), .text("@"), .coalesce([host, .text("%")], .text)]

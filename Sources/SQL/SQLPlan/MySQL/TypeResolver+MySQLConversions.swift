@@ -149,7 +149,8 @@ extension TypeResolver {
     let strong = texts.filter {
       !$0.relations.isEmpty && !analyzer.literals.givesWay($0) || $0.hasExplicitCollation || hasDeclaredCollation($0)
     }
-    let found = try strong.isEmpty ? analyzer.literals.collations(of: texts, isCompared: isCompared) : collations(of: strong)
+    let found =
+      try strong.isEmpty ? analyzer.literals.collations(of: texts, isCompared: isCompared) : collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
     var folded = found.min { (Self.rank($0), $0.former.oid) < (Self.rank($1), $1.former.oid) }
     // An older column keeps its rules and its index, also beside COLLATE.
