@@ -50,14 +50,14 @@ struct LocalQuery {
     return try await attempt(at: reading.snapshot(for: requests, areCandidates: hasRounds, scope))
   }
 
-  private var schedule: FetchSchedule { FetchSchedule(inputs, takesChances: !reading.locksGaps) }
+  private var schedule: FetchSchedule { FetchSchedule(inputs, takesChances: !reading.locksGaps, leastBatches: session.services.batches.joinBatches) }
 
   /// nil if the lookups are abandoned.
   private func run(
     _ sql: String, _ parameters: [PlanParameter], _ columnCount: Int, _ schedule: FetchSchedule,
     _ lookups: BoundLookups?, _ rounds: SharedLookups?, at snapshot: ClusterSnapshot?
   ) async throws(AttemptFailure) -> (any BatchSource)? {
-    var schedule = schedule
+    var (schedule, snapshot) = (schedule, snapshot)
     let run = session.services.local.open(context: session.localContext, scope: scope.cancellation)
     var dryRuns: DryRuns?
     if let rounds {
@@ -67,6 +67,11 @@ struct LocalQuery {
     do throws(AttemptFailure) {
       for input in inputs { run.create(input) }
       try await failingAsync { () throws(SQLError) in try await loadGivenRows(&schedule, into: run) }
+      if snapshot == nil, schedule.needsBatches {
+        // The batches of a fragment are several requests, which must all see one moment.
+        let requests = inputs.flatMap { $0.fragments ?? [] }.map { [$0] }
+        snapshot = try await reading.snapshot(for: requests + requests, areCandidates: true, scope)
+      }
       try await fetch(&schedule, at: snapshot, into: run)
       let values = try await failingAsync { () throws(SQLError) in
         var loaded: [Int: [[StoredValue]]] = [:]
@@ -108,7 +113,8 @@ struct LocalQuery {
     func load(_ rows: FetchSchedule.Rows) async throws(SQLError) {
       try await run.load(inputs[rows.input].table, rowCount: rows.count, values: rows.values)
     }
-    while var fetches = schedule.beginRound() {
+    func send(_ given: [FetchSchedule.Fetch]) async throws(AttemptFailure) {
+      var fetches = given
       for (input, probes) in schedule.probes(for: fetches) {
         let empty = try await PieceFinder(reading, scope).emptyPieces(probes, at: snapshot)
         schedule.skip(empty ?? [], of: input, in: &fetches)
@@ -116,6 +122,20 @@ struct LocalQuery {
       try await read(fetches.map(\.fragment), input: { inputs[fetches[$0].input].table }, at: snapshot) {
         (rows, place) throws(SQLError) in
         if let ready = try schedule.receive(rows.values, count: rows.rowCount, ofFetch: place) { try await load(ready) }
+      }
+    }
+    while let fetches = schedule.beginRound() {
+      try await send(fetches)
+      for batches in schedule.batches {
+        run.query(batches.sql, values: [], columnCount: 1)
+        var rows = LocalRows()
+        while !rows.areLast {
+          rows = try await failingAsync { () throws(SQLError) in
+            try await run.next(maximumRows: batches.count, closesAtEnd: false)
+          }
+          var keys = rows.values[...]
+          while !keys.isEmpty { try await send(schedule.fetches(taking: &keys, of: batches)) }
+        }
       }
       try await failingAsync { () throws(SQLError) in for rows in try schedule.endRound() { try await load(rows) } }
     }

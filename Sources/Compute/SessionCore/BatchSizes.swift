@@ -10,10 +10,12 @@ package struct BatchSizes: Sendable {
   package var keys = 100
   /// Keys that an INSERT collects before it checks them.
   package var uncheckedKeys = 10_000
+  /// The least number of batches for the keys of a join.
+  package var joinBatches = 1
   /// What a `RowStore` keeps in memory.
   var storedBytes = 16 << 20
 
   package static let standard = BatchSizes()
   package static let smallest = BatchSizes(
-    sliceRows: 2, copiedRows: 2, triedRows: 2, keys: 2, uncheckedKeys: 2, storedBytes: 64)
+    sliceRows: 2, copiedRows: 2, triedRows: 2, keys: 2, uncheckedKeys: 2, joinBatches: 2, storedBytes: 64)
 }

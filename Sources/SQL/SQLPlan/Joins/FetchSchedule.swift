@@ -52,12 +52,13 @@ package struct FetchSchedule {
     var extent = Extent.whole
     /// The rows of a trial or a prefix, until the round ends.
     var held: [Rows] = []
-    /// The keys for its further rounds, if they are too many for one.
-    var batches: ArraySlice<Keys> = []
+    /// The keys by which this round fetches it.
+    var used: [Keys] = []
   }
 
   private let inputs: [BoundInput]
   private let takesChances: Bool
+  private let leastBatches: Int
   private var states: [State]
   private var round: [(input: Int, rowCount: Int)] = []
   /// How many rows of the input with a prefix are fetched; nil: all.
@@ -69,10 +70,13 @@ package struct FetchSchedule {
   /// See `LaterBranches`.
   private var reachedBranches: Set<Int> = []
   package private(set) var loadedRows = 0
+  /// The inputs of this round that have no fetches yet: see `fetches(taking:of:)`.
+  package private(set) var batches: [KeyBatches] = []
 
   /// - Parameter takesChances: whether it may ask for rows that it then drops. Not if asking locks them.
-  package init(_ inputs: [BoundInput], takesChances: Bool = true) {
-    (self.inputs, self.takesChances) = (inputs, takesChances)
+  /// - Parameter leastBatches: more than 1 divides even few keys.
+  package init(_ inputs: [BoundInput], takesChances: Bool = true, leastBatches: Int = 1) {
+    (self.inputs, self.takesChances, self.leastBatches) = (inputs, takesChances, leastBatches)
     states = inputs.map { State(isFetched: $0.fragments == nil) }
     guard takesChances, let prefix = inputs.lazy.compactMap(\.narrowing.prefix).first,
       case .constant(.integer(let limit)) = prefix.limit,
@@ -87,6 +91,9 @@ package struct FetchSchedule {
   package var hasRounds: Bool {
     prefixRows != nil || inputs.contains { $0.narrowing.links.contains { inputs[$0.source].fragments != nil } }
   }
+
+  /// Whether the keys that are known now take several requests to a shard.
+  package var needsBatches: Bool { inputs.indices.contains { isBatched($0, usableLinks($0)) } }
 
   /// Whether fetching twice would be cheap and unnoticed: indexes find all rows, and the compute node runs no part of the query
   /// before the last fetch has ended.
@@ -117,14 +124,15 @@ package struct FetchSchedule {
     return sets
   }
 
-  /// The most keys that are worth several rounds. An island may group its rows, so it needs all keys at once. Only a
-  /// schedule that `hasRounds` gets a snapshot.
+  /// The most keys that are worth sending in batches. Each batch must search an index, and indexes compare arrays and composite
+  /// values by their bytes. A group of an island lies in one batch, because `JoinLinks` narrows groups only by their keys.
   private func batchedCount(_ link: Narrowing.Link, of input: Int) -> Int {
     let narrowing = inputs[input].narrowing
-    guard link.hasDisjointKeys, link.access <= .indexed, narrowing.estimate != nil, !narrowing.isIsland,
-      inputs[input].origin != nil, hasRounds
+    guard link.access <= .indexed, !link.hasOtherOrder, link.type.equalityCollation == link.type.sqliteCollation,
+      inputs[input].origin != nil
     else { return 0 }
-    return Int(min(link.distinctValues * Self.rareShare, Double(Int32.max)))
+    guard let own = narrowing.estimate else { return narrowing.filter ?? .scanned <= .indexed ? 0 : .max }
+    return Int(min(link.distinctValues * min(Self.rareShare, own.cost / own.tableRows), Double(Int32.max)))
   }
 
   /// If only the first rows of an input were fetched: how many rows the query must return. Else call `widen`.
@@ -153,15 +161,20 @@ package struct FetchSchedule {
     let sources = { [inputs] (input: Int) in inputs[input].narrowing.links.map(\.source).filter(pending.contains) }
     let ranks = Dictionary(uniqueKeysWithValues: pending.map { ($0, rank($0)) })
     // Waiting would gain these nothing.
-    let certain = pending.filter { ranks[$0] == .tiny || sources($0).isEmpty || !states[$0].batches.isEmpty }
+    let certain = pending.filter { ranks[$0] == .tiny || sources($0).isEmpty }
     var chosen = certain
     if certain.isEmpty {
       let useful = pending.filter { input in ranks[input] == .prefix || pending.contains { sources($0).contains(input) }
       }
       let best = useful.compactMap { ranks[$0] }.min()
       chosen = useful.filter { ranks[$0] == best }
-      if [.few, .many, .largeButNarrowed].contains(best) || !takesChances { chosen = [start(among: chosen)] }
+      if [.few, .many, .largeButNarrowed].contains(best) || !takesChances {
+        chosen = [start(among: chosen)]
+      } else if best == .large, let first = startWithoutStatistics(among: chosen) {
+        chosen = [first]
+      }
     }
+    batches = []
     var fetches: [Fetch] = []
     for input in chosen {
       let isTrial =
@@ -189,7 +202,7 @@ package struct FetchSchedule {
       guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
       return rows <= Double(Self.fewRows) && prefixRows != nil ? .few : .many
     }
-    if narrowing.isIsland { return isNarrowed ? .largeButNarrowed : .large }
+    if narrowing.isIsland || isBatched(input, usable) { return isNarrowed ? .largeButNarrowed : .large }
     if narrowing.filter == .indexed || few.contains(where: { $0.link.access <= .indexed }) { return .indexed }
     return isNarrowed ? .filtered : .unknown
   }
@@ -234,15 +247,25 @@ package struct FetchSchedule {
     return candidates.first { isReferred($0) == takesChances } ?? candidates[0]
   }
 
-  /// The links whose keys are known and worth sending, the best first.
+  /// Among large inputs, the one whose keys should search the others; nil if statistics show that this gains nothing.
+  private func startWithoutStatistics(among candidates: [Int]) -> Int? {
+    func access(_ input: Int) -> Narrowing.Access {
+      inputs[input].narrowing.links.filter { candidates.contains($0.source) }.map(\.access).min() ?? .scanned
+    }
+    // One that no index finds is scanned anyway. A table with more tablets tends to be larger.
+    func size(_ input: Int) -> Int { access(input) <= .indexed ? inputs[input].fragments?.count ?? 0 : 0 }
+    guard candidates.contains(where: { inputs[$0].narrowing.estimate == nil }), candidates.contains(where: { size($0) > 0 })
+    else { return nil }
+    return candidates.min { (size($0), access($1)) < (size($1), access($0)) }
+  }
+
+  /// The links whose keys are known and worth sending, the best first. Only the first may need batches.
   private func usableLinks(_ input: Int) -> [Keys] {
-    let (copies, narrowing) = (inputs[input].fragments?.count ?? 0, inputs[input].narrowing)
+    let narrowing = inputs[input].narrowing
     let known = narrowing.links.compactMap { link -> Keys? in
       let source = states[link.source]
-      guard source.isFetched, let keys = source.keys[link.sourceColumn], keys.count <= KeySet.maximumCount else {
-        return nil
-      }
-      let isRare = narrowing.estimate != nil && link.access <= .indexed && Self.share((link, keys)) < Self.rareShare
+      guard source.isFetched, let keys = source.keys[link.sourceColumn] else { return nil }
+      let isRare = link.access <= .indexed && (narrowing.estimate == nil || Self.share((link, keys)) < Self.rareShare)
       return keys.count <= Self.fewRows || source.isSelective || isRare ? (link, keys) : nil
     }
     func order(_ keys: Keys) -> (Int, Double) {
@@ -251,23 +274,25 @@ package struct FetchSchedule {
     }
     var (sizeBytes, columns) = (0, Set<String>())
     return known.sorted { order($0) < order($1) }.filter { link, keys in
-      let bytes = keys.sizeBytes * (link.isRouted ? 1 : copies)
-      guard sizeBytes + bytes <= KeySet.maximumBytes, columns.insert(link.sql).inserted else { return false }
+      let isDivided = columns.isEmpty && isBatched(input, [(link, keys)])
+      let bytes = isDivided ? KeyBatches.maximumBytes : keys.sizeBytes * copies(link, input)
+      guard isDivided || keys.isComplete, sizeBytes + bytes <= KeySet.maximumBytes, columns.insert(link.sql).inserted
+      else { return false }
       sizeBytes += bytes
       return true
     }
   }
 
-  /// Keys that find the input's rows with less work than its own conditions do.
-  private func keysForBatches(_ input: Int) -> Keys? {
-    guard let own = inputs[input].narrowing.estimate else { return nil }
-    for link in inputs[input].narrowing.links where states[link.source].isFetched {
-      guard let keys = states[link.source].keys[link.sourceColumn], keys.count > Self.fewRows,
-        keys.count <= batchedCount(link, of: input), Self.share((link, keys)) * own.tableRows < own.cost
-      else { continue }
-      return (link, keys)
-    }
-    return nil
+  /// How many fragments get each key.
+  private func copies(_ link: Narrowing.Link, _ input: Int) -> Int { link.isRouted ? 1 : inputs[input].fragments?.count ?? 0 }
+
+  /// Whether the first of these keys go in batches.
+  private func isBatched(_ input: Int, _ usable: [Keys]) -> Bool {
+    guard let (link, keys) = usable.first, keys.count > 1, inputs[input].narrowing.prefix == nil || prefixRows == nil
+    else { return false }
+    let copies = copies(link, input)
+    return (!keys.isComplete || keys.sizeBytes * copies > KeySet.maximumBytes || leastBatches > 1)
+      && keys.count <= batchedCount(link, of: input) && keys.longestBytes * copies <= KeyBatches.maximumBytes
   }
 
   // MARK: Asking
@@ -293,13 +318,18 @@ package struct FetchSchedule {
   }
 
   private mutating func begin(_ input: Int, isTrial: Bool) -> [Fragment] {
-    if let batch = states[input].batches.popFirst() { return narrowed(inputs[input], by: [batch]) }
     let (narrowing, usable) = (inputs[input].narrowing, usableLinks(input))
-    var state = State(linksWhenLarge: usable.count)
+    var state = State(linksWhenLarge: usable.count, used: usable)
     state.isSelective = isSelective(input, usable)
     state.dependsOnPrefix = usable.contains { states[$0.link.source].dependsOnPrefix }
     // After `widen`, inputs are fetched again.
     state.keys = emptyKeys(of: input, for: inputs.indices.filter { !states[$0].isFetched || prefixRows != nil })
+    if isBatched(input, usable), let (link, keys) = usable.first {
+      let count = min(KeySet.maximumCount, (keys.count + leastBatches - 1) / leastBatches)
+      batches.append(KeyBatches(for: input, link, source: inputs[link.source], count: count, copies: copies(link, input)))
+      states[input] = state
+      return []
+    }
     var tail = ""
     if let prefix = narrowing.prefix, let prefixRows {
       (state.extent, tail) = (.prefix(prefixRows), prefix.sql)
@@ -308,12 +338,7 @@ package struct FetchSchedule {
       let rows = prefixRows == nil ? max(Self.fewRows, min(expected, 2 * KeySet.maximumCount)) : Self.fewRows
       state.extent = .trial(max(rows / max(1, inputs[input].fragments?.count ?? 0), 50) + 1)
     }
-    if state.extent == .whole, usable.isEmpty, let (link, keys) = keysForBatches(input) {
-      state.batches =
-        keys.batches(copies: link.isRouted ? 1 : inputs[input].fragments?.count ?? 1).map { (link, $0) }[...]
-      (state.isSelective, state.dependsOnPrefix) = (true, states[link.source].dependsOnPrefix)
-    }
-    let fragments = narrowed(inputs[input], by: state.batches.popFirst().map { [$0] } ?? usable)
+    let fragments = narrowed(inputs[input], by: usable, searched: searched(usable, narrowing))
     states[input] = state
     switch state.extent {
     case .whole: return fragments
@@ -327,10 +352,20 @@ package struct FetchSchedule {
     }
   }
 
+  /// The fetches for the next batch of these keys, which are rows of `batches.sql`. All earlier fetches must be answered.
+  package mutating func fetches(taking keys: inout ArraySlice<StoredValue>, of batches: KeyBatches) -> [Fetch] {
+    let input = batches.input
+    states[input].used[0].keys = batches.take(from: &keys)
+    let used = states[input].used
+    let fragments = narrowed(inputs[input], by: used, searched: used.indices.map { $0 == 0 })
+    round.insert(contentsOf: fragments.map { _ in (input, 0) }, at: 0)
+    return fragments.map { Fetch(input: input, fragment: $0) }
+  }
+
   /// The fragments whose tablets can have keys of each link, with these as conditions.
-  private func narrowed(_ input: BoundInput, by usable: [Keys]) -> [Fragment] {
+  private func narrowed(_ input: BoundInput, by usable: [Keys], searched: [Bool]) -> [Fragment] {
     guard !usable.isEmpty, let origin = input.origin else { return input.fragments ?? [] }
-    let (lists, searched) = (usable.map { $0.link.lists(of: $0.keys) }, searched(usable, input.narrowing))
+    let lists = usable.map { $0.link.lists(of: $0.keys) }
     return (input.fragments ?? []).compactMap { given in
       var (fragment, conditions) = (given, [String]())
       for (place, (link, _)) in usable.enumerated() {
@@ -348,8 +383,9 @@ package struct FetchSchedule {
     inputs.indices.compactMap { input in
       guard !inputs[input].entrySources.isEmpty, let values = inputs[input].origin?.values else { return nil }
       let tablets = fetches.filter { $0.input == input }.flatMap(\.fragment.tablets)
+      guard !tablets.isEmpty else { return nil }
       var probes = inputs[input].searches.compactMap { $0.probe(values, among: tablets) }
-      for (link, keys) in usableLinks(input) where probes.isEmpty {
+      for (link, keys) in states[input].used where probes.isEmpty {
         probes = link.searches.compactMap { $0.probe(keys, of: link, values, among: tablets) }
       }
       return probes.isEmpty ? nil : (input, probes)
@@ -393,7 +429,7 @@ package struct FetchSchedule {
       default: break
       }
       for rows in held { try noteKeys(of: rows) }
-      states[input].isFetched = states[input].batches.isEmpty
+      states[input].isFetched = true
       loaded += held
     }
     return loaded
@@ -461,6 +497,6 @@ extension Narrowing.Link {
 
   /// - Parameter isSearched: whether SQLite may use an index for it.
   func condition(parameter: Int, isSearched: Bool) -> String {
-    "\(isSearched ? "" : "+")\(sql) IN (SELECT \(keyText) FROM json_each(?\(parameter)))"
+    "\(isSearched ? "" : "+")\(sql) IN (SELECT \(KeySet.keyText(type)) FROM json_each(?\(parameter)))"
   }
 }

@@ -6,55 +6,53 @@ struct KeySet {
   static let maximumCount = 50_000
   /// For the keys of all fragments of an input together. A request to a shard has at most 16 MiB.
   static let maximumBytes = 2 << 20
-  /// For a set that is sent in `batches`.
-  private static let maximumKeptBytes = 16 << 20
+  /// An incomplete set counts one in this many of its further keys.
+  private static let sampling = 64
 
-  /// How many keys are worth sending in batches.
+  /// How many keys are worth sending in `KeyBatches`.
   var batchedCount = 0
   private var integers: Set<Int64> = []
   /// Texts and blobs, as `RowCodec` has them.
   private var others: Set<[UInt8]> = []
+  private var sampledHashes: Set<UInt64> = []
   private(set) var sizeBytes = 0
+  private(set) var longestBytes = 0
 
-  var count: Int { integers.count + others.count }
+  /// An estimate, unless the set is complete.
+  var count: Int { integers.count + others.count + sampledHashes.count * Self.sampling }
+  /// Whether it has kept all keys.
+  var isComplete: Bool { count <= Self.maximumCount && sizeBytes <= Self.maximumBytes }
 
   /// Adds an encoded value. Returns false if the set cannot be used any more.
   mutating func add(_ value: UnsafeRawBufferPointer) -> Bool {
     switch value[0] {
     case Self.nullTag: return true
-    case Self.integerTag:
-      if integers.insert(Int64(littleEndian: value.loadUnaligned(fromByteOffset: 1, as: Int64.self))).inserted {
-        sizeBytes += value.count
-      }
     // SQLite's JSON ends a text at a zero byte.
-    case Self.textTag where !value.dropFirst(Self.headerBytes).contains(0), Self.blobTag:
-      if others.insert(Array(value)).inserted { sizeBytes += value.count }
+    case Self.textTag where !value.dropFirst(Self.headerBytes).contains(0), Self.blobTag, Self.integerTag: break
     default: return false
     }
-    return count <= Self.maximumCount && sizeBytes <= Self.maximumBytes
-      || count <= batchedCount && sizeBytes <= Self.maximumKeptBytes
+    longestBytes = max(longestBytes, value.count)
+    if isComplete { insert(value) } else { sample(value) }
+    return isComplete || count <= batchedCount
   }
 
-  /// The keys in their order, divided so that a round can send this many copies of each batch.
-  func batches(copies: Int) -> [KeySet] {
-    var all = [KeySet()]
-    func place(forBytes bytes: Int) -> Int {
-      let last = all.count - 1
-      if all[last].count == Self.maximumCount || (all[last].sizeBytes + bytes) * copies > Self.maximumBytes {
-        all.append(KeySet())
-      }
-      all[all.count - 1].sizeBytes += bytes
-      return all.count - 1
-    }
-    for integer in integers.sorted() {
-      let batch = place(forBytes: Self.integerBytes)
-      all[batch].integers.insert(integer)
-    }
-    for value in others.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
-      let batch = place(forBytes: value.count)
-      all[batch].others.insert(value)
-    }
-    return all
+  /// Keeps a value that `add` accepts.
+  mutating func insert(_ value: UnsafeRawBufferPointer) {
+    guard value[0] != Self.nullTag else { return }
+    let isNew = Self.integer(value).map { integers.insert($0).inserted } ?? others.insert(Array(value)).inserted
+    if isNew { sizeBytes += value.count }
+  }
+
+  private mutating func sample(_ value: UnsafeRawBufferPointer) {
+    // Multiplicative hashing by the golden ratio; the high bits depend on all bytes.
+    let hash = value.reduce(UInt64(0)) { ($0 ^ UInt64($1)) &* 0x9E37_79B9_7F4A_7C15 }
+    guard hash < .max / UInt64(Self.sampling), !(Self.integer(value).map(integers.contains) ?? others.contains(Array(value)))
+    else { return }
+    sampledHashes.insert(hash)
+  }
+
+  private static func integer(_ value: UnsafeRawBufferPointer) -> Int64? {
+    value[0] == integerTag ? Int64(littleEndian: value.loadUnaligned(fromByteOffset: 1, as: Int64.self)) : nil
   }
 
   var values: [StoredValue] {
@@ -108,6 +106,5 @@ struct KeySet {
   private static let integerTag = RowCodec.encode([.integer(0)])[0]
   private static let textTag = RowCodec.encode([.text("")])[0]
   private static let blobTag = RowCodec.encode([.blob([])])[0]
-  private static let integerBytes = RowCodec.encode([.integer(0)]).count
   private static let headerBytes = RowCodec.encode([.text("")]).count
 }

@@ -24,13 +24,12 @@ package struct Narrowing: Sendable {
     /// The column as SQLite compares it, and its name for EXPLAIN.
     var sql: String
     var name: String
-    /// SQL for a key, from the `value` of its JSON.
-    var keyText: String
+    var type: SQLType
     var access: Access
     /// The different values in the column.
     var distinctValues: Double
-    /// Whether no row can match two different keys.
-    var hasDisjointKeys = false
+    /// Whether the input is sorted in another order than `KeyBatches` would give it.
+    var hasOtherOrder = false
     /// Set if the column is a partition key.
     var partitioning: (tree: PartitionTree, column: Int)?
     /// The global indexes that begin with the column.
