@@ -14,10 +14,10 @@ struct LocalPlanner {
 
   init(_ cut: Query, _ rewriter: Rewriter, shards: ShardQueries, catalogLinks: [PredicateCollector.Link]) {
     (self.rewriter, self.catalogLinks) = (rewriter, catalogLinks)
-    let hasGiven = QueryParts(of: cut, rewriter.rangeTable).virtuals.contains {
-      rewriter.rangeTable[$0].givenName != nil
+    var hasGiven: Bool {
+      QueryParts(of: cut, rewriter.rangeTable).virtuals.contains { rewriter.rangeTable[$0].givenName != nil }
     }
-    if shards.planned.count > (hasGiven ? 0 : 1), rewriter.rules.contains(.fetchByKeys) {
+    if shards.planned.count > 1 || !shards.planned.isEmpty && hasGiven, rewriter.rules.contains(.fetchByKeys) {
       let filters = PredicateCollector(rangeTable: rewriter.rangeTable, query: cut, rules: []).filters
       links = JoinLinks(rangeTable: rewriter.rangeTable, query: cut, filters: filters).links
     } else {
@@ -42,7 +42,8 @@ struct LocalPlanner {
 
   /// - Parameter isRepeatable: the query may run again, with more rows.
   /// - Parameter replayedSites: see `RepeatableQuery`.
-  func plan(isRepeatable: Bool, replayedSites: [ObjectIdentifier: Int]) throws(SQLError) -> LocalPlan {
+  /// - Parameter hasSteps: whether EXPLAIN can show its `LocalSteps`.
+  func plan(isRepeatable: Bool, replayedSites: [ObjectIdentifier: Int], hasSteps: Bool) throws(SQLError) -> LocalPlan {
     let fetched = parts.tables + parts.islands
     var inputs: [LocalInput] = []
     var narrowing = NarrowingPlanner(shards: shards, query: query, links: links)
@@ -81,7 +82,7 @@ struct LocalPlanner {
     writer.replayedSites = replayedSites
     let text = try writer.query(written)
     var plan = LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
-    if !shards.planned.isEmpty { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }
+    if hasSteps { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }
     return plan
   }
 

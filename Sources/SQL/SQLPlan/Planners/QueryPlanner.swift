@@ -14,8 +14,11 @@ final class QueryPlanner {
   private let parts: QueryParts
   private let collector: PredicateCollector
   private let isMySQL: Bool
+  private let hasSubqueries: Bool
   /// See `KeepScanOrder`.
   let keepsScanOrder: Bool
+  /// Whether one shard runs the query, so that other plans serve only snapshots from before a move.
+  private var isFallback = false
   private lazy var joinOrders = JoinOrders(of: query, shards(rangeTable))
 
   init(rangeTable written: RangeTable, planner: Planner, query given: Query, isMySQL: Bool = false) {
@@ -23,7 +26,11 @@ final class QueryPlanner {
     var written = written
     var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
     let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
-    if rules.contains(.trimColumns) { query = TrimColumns(rewriter: rewriter).apply(to: query) }
+    var (walker, queryCount, hasRightOrFullJoin) = (QueryWalker(rangeTable: written), 0, false)
+    walker.onQuery = { (queryCount, hasRightOrFullJoin) = (queryCount + 1, hasRightOrFullJoin || $0.hasRightOrFullJoin) }
+    walker.walk(query)
+    hasSubqueries = queryCount > 1
+    if queryCount > 1, rules.contains(.trimColumns) { query = TrimColumns(rewriter: rewriter).apply(to: query) }
     if rules.contains(.factorOr) { query = rewriter.rewrite(query) { query, _ in FactorOr.apply(to: query) } }
     if rules.contains(.compareDates) {
       let functions = planner.functions
@@ -32,10 +39,10 @@ final class QueryPlanner {
     if rules.contains(.reduceOuterJoins) {
       query = rewriter.rewrite(query) { query, _ in ReduceOuterJoins(rewriter: rewriter).apply(to: query) }
     }
-    if rules.contains(.turnRightJoins) {
+    if hasRightOrFullJoin, rules.contains(.turnRightJoins) {
       query = rewriter.rewrite(query) { query, _ in TurnRightJoins(rewriter: rewriter).apply(to: query) }
     }
-    if written.entries.count > 1, !isMySQL, rules.contains(.splitFullJoins), rules.contains(.lookUpRows) {
+    if hasRightOrFullJoin, !isMySQL, rules.contains(.splitFullJoins), rules.contains(.lookUpRows) {
       query = LimitFullJoins.apply(to: query, rewriter)
     }
     if written.entries.count > 1, written.entries.contains(where: { $0.name == GroupingSets.name }),
@@ -118,7 +125,7 @@ final class QueryPlanner {
 
   private func joiningSubqueries(of query: Query, for purpose: JoinSubqueries.Purpose, _ rewriter: Rewriter) -> Query {
     // A query that locks should read no more than it must.
-    guard rewriter.rules.contains(.joinSubqueries), parts.tables.count > 1, !parts.identifiesRows(rangeTable) else {
+    guard hasSubqueries, rewriter.rules.contains(.joinSubqueries), parts.tables.count > 1, !parts.identifiesRows(rangeTable) else {
       return query
     }
     return rewriter.rewrite(query) { query, _ in
@@ -185,6 +192,7 @@ final class QueryPlanner {
 
   private func distributed(_ relations: [RelationAccess], isHashed: Bool) throws(SQLError) -> [DistributedPlan] {
     let isPushedDown = !parts.mustStayLocal && parts.virtuals.isEmpty && areTogether(relations)
+    isFallback = isPushedDown && !isHashed
     let rules = isPushedDown || relations.isEmpty ? rules.subtracting([.lookUpRows]) : rules
     let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins, .groupJoins, .joinSubqueries])
     // Rows are locked by the columns that identify them, and islands would hide those.
@@ -297,7 +305,7 @@ final class QueryPlanner {
     -> LocalPlan
   {
     try LocalPlanner(cut, rewriter, shards: shards(rewriter.rangeTable), catalogLinks: collector.links)
-      .plan(isRepeatable: isRepeatable, replayedSites: sites)
+      .plan(isRepeatable: isRepeatable, replayedSites: sites, hasSteps: !parts.tables.isEmpty && !isFallback)
   }
 
   /// Whether the query has no effects, and no volatile value decides which rows it returns.

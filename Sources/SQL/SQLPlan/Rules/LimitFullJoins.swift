@@ -10,10 +10,6 @@ struct LimitFullJoins {
   let root: Query
 
   static func apply(to given: Query, _ rewriter: Rewriter) -> Query {
-    var (walker, hasJoin) = (QueryWalker(rangeTable: rewriter.rangeTable), false)
-    walker.onQuery = { if $0.hasRightOrFullJoin { hasJoin = true } }
-    walker.walk(given)
-    guard hasJoin else { return given }
     let original = rewriter.rangeTable
     var root = CommonTableMoves(rewriter: rewriter).inlining(in: given)
     for _ in 0..<maximumJoins {

@@ -115,13 +115,12 @@ package enum PlannerFunctions {
 
   /// Whether the call needs the catalog for the names of `regclass` or a similar type.
   static func looksUpNames(_ signature: FunctionSignature, _ arguments: [TypedExpression], _ result: SQLType) -> Bool {
-    switch signature.implementation {
-    case .sqlite: return false
-    case .inline(let text):
-      if !text.contains("pg_in("), !text.contains("pg_out(") { return false }
-    case .sqliteTyped: break
+    guard result.isRegistered || arguments.contains(where: { $0.type.isRegistered }) else { return false }
+    return switch signature.implementation {
+    case .sqlite: false
+    case .inline(let text): text.contains("pg_in(") || text.contains("pg_out(")
+    case .sqliteTyped: true
     }
-    return result.isRegistered || arguments.contains { $0.type.isRegistered }
   }
 }
 
