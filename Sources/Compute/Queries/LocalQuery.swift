@@ -50,7 +50,9 @@ struct LocalQuery {
     return try await attempt(at: reading.snapshot(for: requests, areCandidates: hasRounds, scope))
   }
 
-  private var schedule: FetchSchedule { FetchSchedule(inputs, takesChances: !reading.locksGaps, leastBatches: session.services.batches.joinBatches) }
+  private var schedule: FetchSchedule {
+    FetchSchedule(inputs, takesChances: !reading.locksGaps, leastBatches: session.services.batches.joinBatches)
+  }
 
   /// nil if the lookups are abandoned.
   private func run(

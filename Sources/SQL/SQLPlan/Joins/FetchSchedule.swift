@@ -254,7 +254,8 @@ package struct FetchSchedule {
     }
     // One that no index finds is scanned anyway. A table with more tablets tends to be larger.
     func size(_ input: Int) -> Int { access(input) <= .indexed ? inputs[input].fragments?.count ?? 0 : 0 }
-    guard candidates.contains(where: { inputs[$0].narrowing.estimate == nil }), candidates.contains(where: { size($0) > 0 })
+    guard candidates.contains(where: { inputs[$0].narrowing.estimate == nil }),
+      candidates.contains(where: { size($0) > 0 })
     else { return nil }
     return candidates.min { (size($0), access($1)) < (size($1), access($0)) }
   }
@@ -284,7 +285,9 @@ package struct FetchSchedule {
   }
 
   /// How many fragments get each key.
-  private func copies(_ link: Narrowing.Link, _ input: Int) -> Int { link.isRouted ? 1 : inputs[input].fragments?.count ?? 0 }
+  private func copies(_ link: Narrowing.Link, _ input: Int) -> Int {
+    link.isRouted ? 1 : inputs[input].fragments?.count ?? 0
+  }
 
   /// Whether the first of these keys go in batches.
   private func isBatched(_ input: Int, _ usable: [Keys]) -> Bool {
@@ -326,7 +329,8 @@ package struct FetchSchedule {
     state.keys = emptyKeys(of: input, for: inputs.indices.filter { !states[$0].isFetched || prefixRows != nil })
     if isBatched(input, usable), let (link, keys) = usable.first {
       let count = min(KeySet.maximumCount, (keys.count + leastBatches - 1) / leastBatches)
-      batches.append(KeyBatches(for: input, link, source: inputs[link.source], count: count, copies: copies(link, input)))
+      batches.append(
+        KeyBatches(for: input, link, source: inputs[link.source], count: count, copies: copies(link, input)))
       states[input] = state
       return []
     }

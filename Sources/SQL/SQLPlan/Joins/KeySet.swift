@@ -46,7 +46,8 @@ struct KeySet {
   private mutating func sample(_ value: UnsafeRawBufferPointer) {
     // Multiplicative hashing by the golden ratio; the high bits depend on all bytes.
     let hash = value.reduce(UInt64(0)) { ($0 ^ UInt64($1)) &* 0x9E37_79B9_7F4A_7C15 }
-    guard hash < .max / UInt64(Self.sampling), !(Self.integer(value).map(integers.contains) ?? others.contains(Array(value)))
+    guard hash < .max / UInt64(Self.sampling),
+      !(Self.integer(value).map(integers.contains) ?? others.contains(Array(value)))
     else { return }
     sampledHashes.insert(hash)
   }

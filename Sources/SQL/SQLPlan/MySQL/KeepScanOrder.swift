@@ -15,6 +15,8 @@ struct KeepScanOrder {
   let sortsAll: Bool
   /// Whether unsorted scans of partitioned tables are merged too. Clients that page by `key > last LIMIT n` rely on it.
   let mergesPartitions: Bool
+  /// Whether an unsorted SELECT of one partitioned table follows `PartitionOrder`.
+  let ordersPartitions: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
   var firstRows: FirstRows { FirstRows(rewriter: rewriter) }
 
@@ -256,6 +258,9 @@ struct KeepScanOrder {
       if case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) { isSplit = true }
       unread.append(id)
     }
+    if ordersPartitions, sorted.isEmpty, unread.count == 1, let keys = keys(ofPartitions: unread[0], select) {
+      return keys
+    }
     guard isSplit || sortsAll || mergesPartitions && sorted.isEmpty && !select.isGrouped else { return [] }
     let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self) + implied(in: select)
     let order = joins.order(of: unread, in: select, sortedBy: sorted.first, rangeTable)
@@ -279,6 +284,20 @@ struct KeepScanOrder {
         unindexed.contains(id) && !own.isEmpty ? (scan.keysOfAutomaticIndex(reading: used) + own).withoutRepeats : own
     }
     return keys
+  }
+
+  /// nil unless the table has partitions whose order the SELECT shows.
+  private func keys(ofPartitions id: Int, _ select: Select) -> [SortKey]? {
+    guard case .table(let table) = rangeTable[id].source, table.partitioning?.strategy ?? .hash != .hash,
+      select.from == [.relation(id)], select.distinct == .no,
+      !select.isGrouped
+        || select.targets.flatMap(\.aggregates).contains(where: { Self.lists.contains($0.signature.name) })
+    else { return nil }
+    let scan = ScanOrder(id, select.condition?.conjuncts ?? [], unread: [id], rangeTable, rewriter.image)
+    guard scan?.findsOneRow != true else { return nil }
+    let used = usedColumns[id] ?? []
+    let own = scan?.keysOfBranches(after: []) ?? scan?.keys(after: [], reading: used) ?? []
+    return scan?.mergesPartitions(reading: used) == true ? own : PartitionOrder.key(of: id, rewriter).map { [$0] + own }
   }
 
   /// The tables of a join for which SQLite builds an automatic index.

@@ -36,6 +36,7 @@ struct MergePlanner {
       }
       let place = column ?? 0
       order.append(MergeKey(key, column: place))
+      if PartitionOrder.isKey(key) { continue }
       let isKeyed = type.sqliteKeyFunction != nil
       items.append(isKeyed ? sortText(key, place + 1) : writer.sortItem(key, "\(place + 1)"))
     }

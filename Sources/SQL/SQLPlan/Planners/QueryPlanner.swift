@@ -27,7 +27,9 @@ final class QueryPlanner {
     var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
     let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
     var (walker, queryCount, hasRightOrFullJoin) = (QueryWalker(rangeTable: written), 0, false)
-    walker.onQuery = { (queryCount, hasRightOrFullJoin) = (queryCount + 1, hasRightOrFullJoin || $0.hasRightOrFullJoin) }
+    walker.onQuery = {
+      (queryCount, hasRightOrFullJoin) = (queryCount + 1, hasRightOrFullJoin || $0.hasRightOrFullJoin)
+    }
     walker.walk(query)
     hasSubqueries = queryCount > 1
     if queryCount > 1, rules.contains(.trimColumns) { query = TrimColumns(rewriter: rewriter).apply(to: query) }
@@ -125,7 +127,9 @@ final class QueryPlanner {
 
   private func joiningSubqueries(of query: Query, for purpose: JoinSubqueries.Purpose, _ rewriter: Rewriter) -> Query {
     // A query that locks should read no more than it must.
-    guard hasSubqueries, rewriter.rules.contains(.joinSubqueries), parts.tables.count > 1, !parts.identifiesRows(rangeTable) else {
+    guard hasSubqueries, rewriter.rules.contains(.joinSubqueries), parts.tables.count > 1,
+      !parts.identifiesRows(rangeTable)
+    else {
       return query
     }
     return rewriter.rewrite(query) { query, _ in
@@ -272,15 +276,27 @@ final class QueryPlanner {
   private func scanOrder(_ rewriter: Rewriter) -> KeepScanOrder? {
     // The compute node draws the values of `RAND(seed)`, and its copy of a table has no index for ORDER BY to follow.
     let draws = isMySQL && !query.orderBy.isEmpty && query.ownExpressions.contains(where: \.drawsFromSeries)
-    let mergesPartitions =
-      isMySQL && parts.hasLimit
+    let hasPartitions =
+      isMySQL
       && parts.tables.contains {
         if case .table(let table) = rangeTable[$0].source { table.partitioning != nil } else { false }
       }
-    guard keepsScanOrder || draws || mergesPartitions else { return nil }
+    let mergesPartitions = hasPartitions && parts.hasLimit
+    let ordersPartitions = hasPartitions && mayOrderPartitions
+    guard keepsScanOrder || draws || mergesPartitions || ordersPartitions else { return nil }
     return KeepScanOrder(
       rewriter: rewriter, joins: joinOrders, usedColumns: parts.usedColumns, shared: collector.shared, sortsAll: draws,
-      mergesPartitions: mergesPartitions)
+      mergesPartitions: mergesPartitions, ordersPartitions: ordersPartitions)
+  }
+
+  /// Under LIMIT, only a merge can follow `PartitionOrder` and still stop early.
+  private var mayOrderPartitions: Bool {
+    guard !parts.identifiesRows(rangeTable) else { return false }
+    guard parts.hasLimit else { return true }
+    guard !hasSubqueries, !parts.mustStayLocal, !parts.isVolatile, case .select(let select) = query.body else {
+      return false
+    }
+    return query.allowsPrefix && SharedValues(select, query) == nil
   }
 
   /// The query with islands.
