@@ -139,11 +139,11 @@ package final class SequenceCache {
     return value
   }
 
-  /// Hands out the last value again, if nothing has followed it. No row may have that value.
-  package func giveBack(_ value: Int64, _ id: ObjectID) {
-    guard let range = ranges[id], range.lastTaken == value, waiting[id] == nil else { return }
-    ranges[id]?.next = value
-    ranges[id]?.remaining = range.remaining + 1
+  /// Hands out the last values again, if nothing has followed them. No row may have one of them.
+  package func giveBack(_ values: ClosedRange<Int64>, _ id: ObjectID) {
+    guard let range = ranges[id], range.lastTaken == values.upperBound, waiting[id] == nil else { return }
+    ranges[id]?.next = values.lowerBound
+    ranges[id]?.remaining = range.remaining + Int64(values.count)
     ranges[id]?.lastTaken = nil
   }
 

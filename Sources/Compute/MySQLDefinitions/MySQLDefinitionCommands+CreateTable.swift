@@ -285,7 +285,7 @@ extension MySQLDefinitionCommands {
       column.type, column: column.name, isStrict: true,
       refusesZeroDates: !written.isCopied && backend.variables.mode.contains(.noZeroDate))
     // An older dump may have a default outside of the range.
-    fit.setDateRules(backend.variables.mode)
+    fit.setDateRules(backend.variables.mode, level: session.image.featureLevel)
     fit.dateRules.remove(.limited)
     guard let fitted = try? fit.fitted(value, session.conversionContext),
       let text = TypeOutput.text(fitted, as: column.type.stored, context: .standard)

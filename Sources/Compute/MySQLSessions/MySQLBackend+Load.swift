@@ -24,6 +24,8 @@ extension MySQLBackend {
     _ = try await plan(insertion(load, [load.fields.map { _ in .null }]))
     let encoding = ClientEncoding(try .of(characterSet: load.characterSet ?? variables.text("character_set_database")))
     client.stream.sendFileRequest(load.file, variables.clientEncoding)
+    let reservation = session.writes.beginReservation(seen.autoIncrement?.sequence.id, rowCount: 0)
+    defer { session.writes.endReservation(reservation) }
     var isAtEnd = false
     do {
       try await asStatement { () throws(SQLError) in
@@ -34,11 +36,15 @@ extension MySQLBackend {
             let piece = try await client.receive()
             isAtEnd = piece.isEmpty
             for fields in try reader.rows(piece) {
-              rows.append(row(fields, count: load.fields.count, encoding))
               if rows.count == Self.batchRows { try await execute(plan(insertion(load, exchange(&rows, with: [])))) }
+              rows.append(row(fields, count: load.fields.count, encoding))
             }
           }
-          if !rows.isEmpty { try await execute(plan(insertion(load, rows))) }
+          // Only when the others are written is it known whether the last row begins a block of AUTO_INCREMENT values.
+          let split = reservation == nil ? 0 : 1
+          for part in [rows.dropLast(split), rows.suffix(split)] where !part.isEmpty {
+            try await execute(plan(insertion(load, Array(part))))
+          }
         }
       }
     } catch {

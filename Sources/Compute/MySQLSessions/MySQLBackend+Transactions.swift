@@ -100,7 +100,7 @@ extension MySQLBackend {
       command.analyzed?.dependencies.runsRoutines == false,
       let value = session.state.sequences.firstOfStatement, let id = session.state.sequences.last
     else { return }
-    session.services.sequences.giveBack(value, id)
+    session.services.sequences.giveBack(value...value, id)
   }
 
   /// After an UPDATE of an AUTO_INCREMENT column, the next generated value is above those that it has set.

@@ -84,7 +84,6 @@ package final class RowwiseWrite {
   var rules: WriteRules?
   /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
   private var roomBytes: Int
-  private var bulk: BulkValues?
   lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
     !session.image.triggers(of: $0.id).isEmpty
   }
@@ -134,11 +133,12 @@ package final class RowwiseWrite {
       try await reinsert()
       try await checkSkippedRows(of: search)
     case .rows(_, let automatic):
-      bulk = BulkValues(automatic)
-      defer { writes.skipUnused(bulk, automatic) }
+      let reservation = writes.beginReservation(automatic)
+      defer { writes.endReservation(reservation) }
       try await forEachProposal { given in
         let rows = if let rules { try await rules.unreplaced(given, of: self) } else { given }
         try await insert(writes.completed(rows))
+        if let automatic, automatic.isReturned { writes.settle(automatic, writtenKeys: []) }
       }
       if let automatic, automatic.isReturned {
         writes.note(writtenKeys: writtenKeys, outcome, automatic)
@@ -153,14 +153,16 @@ package final class RowwiseWrite {
       for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
         try await body(group.map { $0.map { $0.bound(parameters) } })
       }
-    case .rows(.query(let query, let slots), _):
+    case .rows(.query(let query, let slots), let automatic):
       var queries = writes.queries
       queries.isStepwise = plan.isStepwise
       let source = try await queries.openForInsert(query, parameters, scope)
       defer { source.close() }
       let slices = RowSlices(source, scope.cancellation, size: batchRows)
       while let rows = try await slices.next() {
-        try await body(rows.map { row in slots.map { $0.parameter(row, parameters) } })
+        for part in automatic?.parts(of: rows) ?? [rows] {
+          try await body(part.map { row in slots.map { $0.parameter(row, parameters) } })
+        }
         if plan.isStepwise { (source as? LocalSource)?.enter(session.localContext) }
       }
     case .rows(.rows, _), .search: break
@@ -233,12 +235,7 @@ package final class RowwiseWrite {
     let width = plan.table.columns.count
     var rows = plan.conflict == nil ? given : given.map { Array($0.prefix(width)) }
     if case .rows(_, let automatic?) = plan.source {
-      if !hasMySQLTriggers {
-        let generated = bulk == nil ? rows.indices.filter { automatic.needsValue(rows[$0]) } : []
-        try await writes.number(&rows, automatic, bulk: bulk)
-        let keys = rows.map { $0[automatic.column].integerValue ?? 0 }
-        try await writes.skipUnused(after: keys, generatedAt: generated, automatic)
-      }
+      if !hasMySQLTriggers { try await writes.number(&rows, automatic) }
       for place in rows.indices where automatic.replacesZero && rows[place][automatic.column].isNull {
         rows[place][automatic.column] = .integer(0)
       }
@@ -370,7 +367,7 @@ package final class RowwiseWrite {
     var admitted = try await passTriggers(changes)
     if hasMySQLTriggers, changes.first?.event == .insert {
       var rows = admitted.compactMap(\.new)
-      if case .rows(_, let automatic?) = plan.source { try await writes.number(&rows, automatic, bulk: bulk) }
+      if case .rows(_, let automatic?) = plan.source { try await writes.number(&rows, automatic) }
       for (place, row) in rows.enumerated() {
         (admitted[place].new, admitted[place].leaf) = (row, try proposedLeaf(for: row))
       }
@@ -469,7 +466,9 @@ package final class RowwiseWrite {
     if plan.skipping == nil { try await check(.written, changes) }
     if let rules { try await rules.note(written: changes, of: self) }
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
-      writtenKeys = writes.notable(writtenKeys + changes.compactMap { $0.new?[automatic.column] })
+      let keys = changes.compactMap { $0.new?[automatic.column] }
+      writes.reservations[automatic.sequence]?.note(written: keys)
+      writtenKeys = writes.notable(writtenKeys + keys)
     }
     for change in changes {
       let counting = change.event == .update ? plan.counting : nil

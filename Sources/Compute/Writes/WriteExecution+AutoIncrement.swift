@@ -9,11 +9,9 @@ import WriteRequests
 
 extension WriteExecution {
   /// Gives the rows their values of AUTO_INCREMENT. Neighbours get consecutive ones, on which drivers rely.
-  package func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement, bulk: BulkValues? = nil)
-    async throws(SQLError)
-  {
+  package func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
     let (sequences, user) = (session.services.sequences, session.principal)
-    let (id, column) = (automatic.sequence, automatic.column)
+    let (id, column, reserved) = (automatic.sequence, automatic.column, reservations[automatic.sequence])
     var start = 0
     while start < rows.count {
       let isOpen = automatic.needsValue(rows[start])
@@ -24,7 +22,7 @@ extension WriteExecution {
         if let check = automatic.check { session.dialect.generatedKeys?.acrossPieces[check.tableID] = nil }
         let values = run.compactMap { rows[$0][column].integerValue }
         try await advance(id, past: values.max() ?? 0)
-        bulk?.skip(to: values.max() ?? 0)
+        reserved?.pass(values)
         if automatic.announcesExplicitValues { try await announce(values, of: id) }
         session.sequences.givenInStatement = rows[start - 1][column].integerValue
         continue
@@ -36,7 +34,7 @@ extension WriteExecution {
         sequences.caughtUp.insert(id)
       }
       let askedAt = Loop.now
-      let demand = Int64(run.count) + (bulk?.spare(after: run.count, of: session.image.sequences[id]) ?? 0)
+      let demand = Int64(run.count) + (reserved?.spare(after: run.count, of: session.image.sequences[id]) ?? 0)
       var needed = demand
       while sequences.available(id, at: askedAt) < exchange(&needed, with: Int64(run.count)) {
         try await session.waiting { () throws(SQLError) in
@@ -47,7 +45,7 @@ extension WriteExecution {
         guard let value = sequences.take(id) else { break }
         rows[place][column] = .integer(value)
         session.took(value, ofSequence: id)
-        bulk?.take(value)
+        reserved?.take(value, reusesValues: automatic.reusesValues)
         if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }
         if automatic.check != nil { session.dialect.generatedKeys?.unsent.insert(value) }
       }
@@ -57,19 +55,31 @@ extension WriteExecution {
     }
   }
 
-  /// Ends a VALUES list, whose rows have these keys: see `BulkValues.end(of:generatedAt:)`.
-  func skipUnused(after keys: [Int64], generatedAt places: [Int], _ automatic: InsertPlan.AutoIncrement?)
-    async throws(SQLError)
-  {
-    guard let id = automatic?.sequence, !places.isEmpty, places.count < keys.count else { return }
-    try await advance(id, past: BulkValues.end(of: keys, generatedAt: places))
+  /// Begins the `ReservedValues` of a statement. Returns the argument for `endReservation`.
+  ///
+  /// - Parameter rowCount: 0 if it is not known.
+  package func beginReservation(_ sequence: ObjectID?, rowCount: Int) -> ObjectID? {
+    // The INSERTs of LOAD DATA share one.
+    guard rowCount != 1, let sequence, reservations[sequence] == nil else { return nil }
+    reservations[sequence] = ReservedValues(rowCount: rowCount)
+    return sequence
   }
 
-  /// Ends an INSERT … SELECT: see `BulkValues`.
-  func skipUnused(_ bulk: BulkValues?, _ automatic: InsertPlan.AutoIncrement?) {
-    guard let end = bulk?.end, let id = automatic?.sequence else { return }
-    _ = session.services.sequences.pass(end, id)
-    session.sequences.used(end, id)
+  func beginReservation(_ automatic: InsertPlan.AutoIncrement?) -> ObjectID? {
+    automatic.flatMap { beginReservation($0.sequence, rowCount: $0.rowCount) }
+  }
+
+  package func endReservation(_ sequence: ObjectID?) {
+    guard let sequence, let (end, last) = reservations.removeValue(forKey: sequence)?.finish() else { return }
+    guard end >= last else { return session.services.sequences.giveBack(end + 1...last, sequence) }
+    _ = session.services.sequences.pass(end, sequence)
+    session.sequences.used(end, sequence)
+  }
+
+  /// Tells the statement's reservation which of its rows so far were written.
+  func settle(_ automatic: InsertPlan.AutoIncrement, writtenKeys: [StoredValue]) {
+    reservations[automatic.sequence]?.note(written: writtenKeys)
+    reservations[automatic.sequence]?.noteSkipped()
   }
 
   /// Does for all pieces what a tablet does for its own rows: see `InsertPlan.AutoIncrement.check`.
@@ -181,13 +191,15 @@ extension WriteExecution {
     }
   }
 
-  /// The rows, each followed by whether its value of AUTO_INCREMENT was generated, if the tablets check that.
+  /// The rows, each followed by the rank of its generated value, or by 0: see `InsertPlan.AutoIncrement.check`.
   func markingGenerated(_ rows: [[StoredValue]], _ automatic: InsertPlan.AutoIncrement?) -> [[StoredValue]] {
     guard let automatic, automatic.check != nil else { return rows }
     let keys = session.dialect.generatedKeys
     keys?.sequence = automatic.sequence
+    let reserved = reservations[automatic.sequence]
     return rows.map { row in
-      row + [.boolean(row[automatic.column].integerValue.flatMap { keys?.unsent.remove($0) } != nil)]
+      let generated = row[automatic.column].integerValue.flatMap { keys?.unsent.remove($0) }
+      return row + [.integer(generated.map { reserved?.rank(of: $0) ?? 1 } ?? 0)]
     }
   }
 
@@ -200,6 +212,7 @@ extension WriteExecution {
 
   /// Notes the keys of the written rows for the client. A new value counts only if its row was inserted.
   func note(writtenKeys values: [StoredValue], _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
+    settle(automatic, writtenKeys: values)
     let keys = values.compactMap(\.integerValue)
     let (first, last) = (
       session.sequences.firstOfStatement ?? .max, session.sequences.values[automatic.sequence] ?? .min

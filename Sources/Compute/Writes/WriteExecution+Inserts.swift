@@ -21,6 +21,8 @@ extension WriteExecution {
     try await lockMirror(plan, scope)
     let automatic = plan.autoIncrement?.isReturned == true ? plan.autoIncrement : nil
     if automatic != nil { outcome = WriteOutcome(columnCount: 1, checks: plan.checks) }
+    let reservation = beginReservation(plan.autoIncrement)
+    defer { endReservation(reservation) }
     switch plan.source {
     case .values(let rows):
       try await insert(rows, plan, parameters, &outcome, scope, mayCommit: mayCommit)
@@ -47,21 +49,15 @@ extension WriteExecution {
     var arbiter = InsertArbiter(plan)
     var (slices, lastRows) = try await failingAsync { () throws(SQLError) in
       var slices: [Slice] = []
-      var (keys, generated) = ([Int64](), [Int]())
       var values: [[StoredValue]] = []
       for start in stride(from: 0, to: rows.count, by: sliceRows) {
         if start > 0 { await self.nextTurn() }
         try scope.check()
         let slice = rows[start..<min(start + sliceRows, rows.count)]
         values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } })
-        if let automatic = plan.autoIncrement {
-          generated += values.indices.filter { automatic.needsValue(values[$0]) }.map { start + $0 }
-          try await number(&values, automatic)
-          keys += values.map { $0[automatic.column].integerValue ?? 0 }
-        }
+        if let automatic = plan.autoIncrement { try await number(&values, automatic) }
         slices.append(try await self.slice(plan, values, parameters, &arbiter, scope))
       }
-      try await skipUnused(after: keys, generatedAt: generated, plan.autoIncrement)
       return (slices, values)
     }
     if mayCommit, slices.count == 1,
@@ -93,21 +89,23 @@ extension WriteExecution {
     let slices = RowSlices(source, scope.cancellation, size: sliceRows)
     var arbiter = InsertArbiter(plan)
     var isFirst = true
-    let bulk = BulkValues(plan.autoIncrement)
-    defer { skipUnused(bulk, plan.autoIncrement) }
     var present = try await failingAsync { () throws(SQLError) in try await slices.next() }
-    while let batch = present {
+    while var batch = present {
       present = try await failingAsync { () throws(SQLError) in try await slices.next() }
+      if present == nil, let parts = plan.autoIncrement?.parts(of: batch) {
+        (batch, present) = (parts[0], parts.dropFirst().first)
+      }
       let slice = try await failingAsync { () throws(SQLError) in
         var values = try await self.completed(batch.map { row in slots.map { $0.parameter(row, parameters) } })
-        if let automatic = plan.autoIncrement { try await number(&values, automatic, bulk: bulk) }
+        if let automatic = plan.autoIncrement { try await number(&values, automatic) }
         return try await self.slice(plan, values, parameters, &arbiter, scope)
       }
       try await send(
         slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst
       )
       isFirst = false
-      if plan.autoIncrement?.isReturned == true {
+      if let automatic = plan.autoIncrement, automatic.isReturned {
+        settle(automatic, writtenKeys: outcome.rows?.values ?? [])
         outcome.rows = RowBatch(columnCount: 1, rows: notable(outcome.rows?.values ?? []).map { [$0] })
       }
       try await checkLarge(&outcome, end)

@@ -1,6 +1,7 @@
 import ClusterTransactions
 import Coordination
 import EventLoop
+import Metadata
 import PlanAdmission
 import Planning
 import Queries
@@ -28,6 +29,8 @@ package final class WriteExecution {
   package var checksForeignKeys = true
   /// The rows that the last INSERT has not written, because others were in their way.
   package var skippedRows = 0
+  /// Those of the running statements, by sequence.
+  var reservations: [ObjectID: ReservedValues] = [:]
   package var triggers: Triggers { Triggers(session: session) }
   package var internalStatements: InternalStatements { InternalStatements(writes: self) }
 

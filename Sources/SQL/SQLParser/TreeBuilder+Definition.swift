@@ -29,13 +29,18 @@ extension TreeBuilder {
     try checkTablespace(body.optionalString("tablespacename"))
     if body["accessMethod"] != nil { table.unsupported = "USING in CREATE TABLE" }
     table.options = options(body.list("options"))
-    applyDumpComment(to: &table)
+    try applyDumpComment(to: &table)
     return .createTable(table)
   }
 
-  private func applyDumpComment(to table: inout CreateTableStatement) {
+  private func applyDumpComment(to table: inout CreateTableStatement) throws(SQLError) {
     let locations = table.columns.compactMap(\.type?.location).filter { $0 >= 0 }
-    guard let comment = locations.compactMap({ DumpComment(behindTypeAt: bytes.dropFirst($0)) }).first else { return }
+    guard let written = locations.compactMap({ DumpComment(behindTypeAt: bytes.dropFirst($0)) }).first else { return }
+    guard let comment = written.matching(table.columns.map(\.name)) else {
+      throw SQLError(
+        .invalidTableDefinition, "the columns do not match those of the mysql_table comment",
+        hint: "Restore the table with its original column names, and rename them afterwards.")
+    }
     for (name, value) in comment.options.sorted(by: { $0.key < $1.key })
     where !table.options.contains(where: { $0.name == name }) {
       table.options.append(DefinitionOption(name: name, value: .string(value)))

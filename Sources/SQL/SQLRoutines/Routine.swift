@@ -176,7 +176,7 @@ extension Program {
     var fit = ColumnFit(
       type, column: name, isStrict: mysql?.contains(.strict) == true,
       refusesZeroDates: mysql?.contains(.noZeroDate) == true)
-    fit.setDateRules(mysql ?? [])
+    fit.setDateRules(mysql ?? [], level: FeatureLevel.newest)
     if isVariable { fit.dateRules.insert(.firstInstant) }
     return fit
   }

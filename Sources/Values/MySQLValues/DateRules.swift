@@ -19,10 +19,13 @@ package struct DateRules: OptionSet, Sendable {
   package static let cast = DateRules(rawValue: 32)
   /// A column takes only `MySQLMoment.instants`.
   package static let limited = DateRules(rawValue: 64)
+  /// The year 0 has no February 29. Columns have this rule from feature level 26 on.
+  package static let commonYearZero = DateRules(rawValue: 1 << 10)
 
   /// nil if there is no such day.
   func moment(_ written: WrittenDate?, for type: SQLType) throws(SQLError) -> MySQLMoment? {
     guard let date = written else { return nil }
+    if contains(.commonYearZero), (date.year, date.month, date.day) == (0, 2, 29) { return nil }
     let moment = date.moment
     let isTimeOfNoDay = contains(.revised) && moment?.isZero == true && date.time != 0
     guard moment == nil || isTimeOfNoDay else { return moment }

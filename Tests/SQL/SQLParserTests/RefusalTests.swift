@@ -11,6 +11,7 @@ private let statements = """
   checkSize | SELECT 1\(String(repeating: "+1", count: 100_000)) | stack depth limit exceeded
   build | SELECT 1\(String(repeating: "+1", count: 3000)) | stack depth limit exceeded
   nested | SELECT 1\(String(repeating: "+1", count: 510)) | stack depth limit exceeded
+  applyDumpComment | CREATE TABLE t (b int, c int /* mysql_table {"","{a,b}"} */) | the columns do not match those of the mysql_table comment
   statisticsDefinition | CREATE STATISTICS s ON a, b FROM t, u | CREATE STATISTICS on anything but a single table
   partitionClause | CREATE TABLE t (a int) PARTITION BY chance (a) | unrecognized partitioning strategy "chance"
   partitionClause | CREATE TABLE t (a int) PARTITION BY RANGE (a int4_ops) | an operator class

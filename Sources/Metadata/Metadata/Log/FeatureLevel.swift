@@ -140,6 +140,8 @@ package enum FeatureLevel {
   package static let mysqlFunctions: UInt32 = 24
   /// MySQL's dialect can round fractions of seconds, and its new `timestamp` columns have MariaDB's range.
   package static let mysqlDates: UInt32 = 25
+  /// MySQL's columns refuse `0000-02-29`.
+  package static let commonYearZero: UInt32 = 26
   /// MySQL's functions of XML, dynamic columns and encryption; its regular expressions are run by PCRE2.
   package static let rareFunctions: UInt32 = 25
   /// Casts between `integer` and `oid` wrap around; SIMILAR patterns and web searches are read as in PostgreSQL.

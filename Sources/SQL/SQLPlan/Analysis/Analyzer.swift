@@ -13,6 +13,10 @@ final class Analyzer: AnalyzerPart {
   var mysql: MySQLMode?
   /// Within a stored expression of MySQL's dialect, the feature level whose results it keeps; 0 if it is older than level 22.
   var expressionLevel: UInt32?
+  /// Whether that expression follows the session's `MySQLSettings.forTables`, as defaults always do.
+  var followsSession = false
+  /// `RowDefaults.columns` by table.
+  var rowDefaults: [ObjectID: [Int]] = [:]
   var latin1Uses = Latin1Bytes.Uses()
   var isInOlderExpression: Bool { expressionLevel == 0 }
   var hasRevisedColumns: Bool {

@@ -13,7 +13,8 @@ struct DateConversions: AnalyzerPart {
   var implicitRules: DateRules {
     guard analyzer.hasRevisedDates else { return [] }
     let rounds =
-      analyzer.viewDepth > 0 ? analyzer.mysqlSettings.roundsTimes : analyzer.mysql?.contains(.roundsTimes) == true
+      analyzer.viewDepth > 0 || analyzer.expressionLevel != nil
+      ? analyzer.mysqlSettings.roundsTimes : analyzer.mysql?.contains(.roundsTimes) == true
     return [.revised, .firstInstant, rounds ? .rounding : []]
   }
 
@@ -167,13 +168,14 @@ extension MySQLMode {
 }
 
 extension ColumnFit {
-  /// Takes the rules of feature level 25 for dates and times.
-  package mutating func setDateRules(_ mode: MySQLMode) {
+  /// Takes the rules of feature level 25 and later for dates and times.
+  package mutating func setDateRules(_ mode: MySQLMode, level: UInt32) {
     guard MySQLValue.Kind(type.stored).isTemporal else { return }
     // A dump may come from a column without limits, and must lose no value.
     dateRules = [
       .revised, mode.contains(.roundsTimes) ? .rounding : [], type.isLimited ? .firstInstant : [],
       type.isLimited && !mode.isRestoring ? .limited : [],
     ]
+    if level >= FeatureLevel.commonYearZero, !mode.isRestoring { dateRules.insert(.commonYearZero) }
   }
 }

@@ -61,11 +61,13 @@ extension ExpressionAnalyzer {
         let outerLevel = exchange(&analyzer.expressionLevel, with: level)
         defer { analyzer.expressionLevel = outerLevel }
         let value = try analyze(call.arguments[0], scope)
+        let rules = dateConversions.implicitRules
         return others.count == 1
           ? value
           : try typing.converted(
             typing.isBit(value) ? typing.retyped(value, value.type) : typing.unrounded(value),
-            to: MySQLValue.Kind(others[1].type).isTemporal ? others[1].type : others[1].type.wide)
+            to: MySQLValue.Kind(others[1].type).isTemporal ? others[1].type : others[1].type.wide,
+            rules.contains(.rounding) ? rules.union(.cast) : nil)
       }
       guard ["fitted", "warning"].contains(call.name[1]), others.count == 3,
         let type = others[0].literal?.textValue.flatMap(MySQLType.init(encoded:))

@@ -27,10 +27,25 @@ extension InsertPlanner {
     plan.announcesExplicitValues =
       check?.missesOtherPartitions == true && image.missesDuplicates(in: column, of: table.id)
     guard mode != nil else { return plan }
-    (plan.check, plan.isBulk) = (check, true)
-    if case .query(let select) = statement.source, case .values = select.body { plan.isBulk = false }
-    plan.isReturned = statement.onConflict != nil && statement.returning.isEmpty && !(plan.isBulk && statement.replaces)
+    plan.check = check
+    if case .query(let select) = statement.source {
+      plan.rowCount = if case .values(let rows) = select.body { rows.count } else { 0 }
+    }
+    guard statement.onConflict != nil else { return plan }
+    plan.isReturned = statement.returning.isEmpty && !(plan.rowCount == 0 && statement.replaces)
+    plan.reusesValues = !statement.replaces && sequence.increment == 1 && tabletMayChoose(column)
     return plan
+  }
+
+  /// Whether one tablet has all values of the column, and nothing depends on a row's value before the tablet stores it.
+  private func tabletMayChoose(_ column: Int) -> Bool {
+    let (image, name) = (analyzer.planner.image, table.columns[column].name)
+    let computed =
+      table.columns.filter(\.isGenerated).compactMap(\.defaultExpression) + table.checks.map(\.expression)
+    return table.partition == nil && !image.isDivided(table) && lookups(of: column) == [[column]]
+      && table.valueAttributes.isEmpty && analyzer.policies(of: table) == nil
+      && image.triggers(of: table.id).allSatisfy { image.mysqlOrder(of: $0) != nil }
+      && !computed.contains { StoredExpression($0, parse: analyzer.planner.parse).reads(name) }
   }
 
   /// How the statement makes sure that generated values are new.
@@ -46,8 +61,9 @@ extension InsertPlanner {
   }
 
   /// The value of the AUTO_INCREMENT column, which fails if it was generated and a row has it. Otherwise an upsert or
-  /// REPLACE would take that row for its own. The parameter behind the row says whether the value was generated.
-  func checkedPlace(of column: Int, _ places: [SQLText]) -> SQLText {
+  /// REPLACE would take that row for its own. The parameter behind the row is its rank: see `InsertPlan.AutoIncrement.check`.
+  func checkedPlace(of automatic: InsertPlan.AutoIncrement, _ places: [SQLText]) -> SQLText {
+    let (column, rank) = (automatic.column, SQLText(parameter: table.columns.count + 1))
     let searches = lookups(of: column).map { columns -> SQLText in
       let tests = columns.map { index -> SQLText in "\(name: table.columns[index].name) = \(places[index])" }
       return "EXISTS (SELECT 1 FROM \(slot: .table(0)) WHERE \(tests.joined(separator: " AND ")))"
@@ -55,8 +71,13 @@ extension InsertPlanner {
     let state = SQLText(value: .text(SQLState.generatedValueTaken.rawValue))
     let refusal: SQLText =
       "pg_raise(\(state), 'Rows keep taking the next values of AUTO_INCREMENT; repeat the statement')"
-    let isTaken: SQLText = "\(parameter: table.columns.count + 1) AND (\(searches.joined(separator: " OR ")))"
-    return "(CASE WHEN \(isTaken) THEN \(refusal) ELSE \(places[column]) END)"
+    let isTaken: SQLText = "\(rank) AND (\(searches.joined(separator: " OR ")))"
+    let (name, own) = (SQLText(name: table.columns[column].name), places[column])
+    guard automatic.reusesValues else { return "(CASE WHEN \(isTaken) THEN \(refusal) ELSE \(own) END)" }
+    let highest: SQLText =
+      "SELECT \(name) FROM \(slot: .table(0)) WHERE \(name) > \(own) - \(rank) AND \(name) < \(own) ORDER BY 1 DESC LIMIT 1"
+    let next: SQLText = "coalesce((\(highest)), \(own) - \(rank)) + 1"
+    return "(CASE WHEN \(isTaken) THEN \(refusal) WHEN \(rank) > 1 THEN \(next) ELSE \(own) END)"
   }
 
   /// The values for REPLACE. In place of a forbidden NULL, SQLite would store what older rows have in an added column.

@@ -1,4 +1,5 @@
 import MySQLValues
+import SQLTypes
 
 /// The variables of a MySQL session that plans depend on. Unlike a `MySQLMode`, they are not stored with views and programs.
 package struct MySQLSettings: Sendable, Hashable {
@@ -12,23 +13,41 @@ package struct MySQLSettings: Sendable, Hashable {
   package var regexFlags: RegexFlags = []
   /// `default_week_format`.
   package var weekMode = 0
-  /// TIME_ROUND_FRACTIONAL, for views.
+  /// TIME_ROUND_FRACTIONAL, for views and the expressions of tables.
   package var roundsTimes = false
   /// `sql_auto_is_null`.
   package var isAutoNull = false
 
   package init() {}
+
+  /// Those that apply to defaults, checks and virtual columns. MariaDB takes the others from whichever session opens the table.
+  var forTables: MySQLSettings {
+    var settings = MySQLSettings()
+    (settings.weekMode, settings.roundsTimes) = (weekMode, roundsTimes)
+    return settings
+  }
 }
 
 extension Analyzer {
   /// Whether the rules of a feature level apply. They do not in an older stored expression, whose results must not change.
   func follows(level: UInt32) -> Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= level }
 
-  /// The defaults within a stored expression. Reading them makes the plan depend on them.
+  /// A table's expression under the session's `MySQLSettings.forTables`; nil if these are the defaults.
+  func followingSession(_ analyze: () throws(SQLError) -> TypedExpression?) throws(SQLError) -> TypedExpression? {
+    guard mysqlSettings.forTables != MySQLSettings() else { return nil }
+    followsSession = true
+    defer { followsSession = false }
+    return try analyze()
+  }
+
+  /// The defaults within an expression whose results must not change. Reading them makes the plan depend on them.
   var mysqlSettings: MySQLSettings {
-    guard expressionLevel == nil, hasRevisedCalls else { return MySQLSettings() }
+    guard expressionLevel == nil || followsSession || clause == .defaultValue, hasRevisedCalls else {
+      return MySQLSettings()
+    }
     var settings = planner.session.mysql
     dependencies.mysqlSettings = settings
+    guard expressionLevel == nil else { return settings.forTables }
     if let program = planner.session.variables { settings.collation = program.collation }
     if let number = viewCollation.map(Int.init) {
       settings.collation = number == 0 || number == MySQLCollation.standard.number ? nil : number

@@ -11,7 +11,10 @@ struct RowDefaults: AnalyzerPart {
 
   init(_ table: TableDefinition, _ analyzer: Analyzer) {
     (self.analyzer, self.table) = (analyzer, table)
-    columns = table.columns.indices.filter { analyzer.planner.hasRowDefault(table.columns[$0]) }
+    columns =
+      analyzer.rowDefaults[table.id]
+      ?? table.columns.indices.filter { analyzer.planner.hasRowDefault(table.columns[$0]) }
+    analyzer.rowDefaults[table.id] = columns
   }
 
   /// The default of one of `columns`.

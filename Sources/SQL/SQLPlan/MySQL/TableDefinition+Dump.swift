@@ -16,6 +16,7 @@ extension TableDefinition {
     var comment = DumpComment()
     comment.options = optionsOfCopy(image).filter { $0.key.hasPrefix(Self.mysqlOptionPrefix) }
     comment.unsignedColumns = declaredColumns.enumerated().filter { $1.type == .unsignedBigint }.map(\.offset)
+    comment.columns = declaredColumns.map(\.name)
     let name = type == .mysqlUUID ? SQLType.dumpedUUIDName : SQLType(oid: type.oid, modifier: type.typmod).displayName
     return name + " " + comment.text
   }

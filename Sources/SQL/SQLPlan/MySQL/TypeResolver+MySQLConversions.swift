@@ -343,7 +343,9 @@ extension TypeResolver {
     fit.shortensDoubles = source.kind == .double && isRevised && analyzer.hasRareCalls
     fit.takesLargeValues = stored == .unsignedBigint
     (fit.replaces, fit.isRevised) = (replacing, isRevised)
-    if isRevised, analyzer.hasRevisedDates { fit.setDateRules(mode) }
+    if isRevised, analyzer.hasRevisedDates {
+      fit.setDateRules(mode, level: min(analyzer.expressionLevel ?? .max, planner.image.featureLevel))
+    }
     fit.meetsZeroInDate =
       isRevised && !fit.isStrict && mode.contains(.zeroInDate) && [.date, .datetime].contains(type.name)
     let checked = try apply(

@@ -2,27 +2,49 @@ import Metadata
 import MySQLValues
 import SQLTypes
 
-/// VIRTUAL columns are stored. But one such as `DATE(ts)` depends on the time zone of its reader, so that computes it again.
+/// VIRTUAL columns are stored. But one such as `DATE(ts)` or `WEEK(d)` depends on the reader's session, which computes it again.
 struct VirtualColumns: AnalyzerPart {
   let analyzer: Analyzer
 
   /// An indexed column keeps its stored value, which MariaDB's index has too.
-  func inSessionZone(_ column: Scope.Column) -> Scope.Column {
+  func inSession(_ column: Scope.Column) -> Scope.Column {
     guard case .column(let relation, let index, let type) = column.expression, analyzer.expressionLevel == nil,
       case .table(let table) = analyzer.rangeTable[relation].source, index < table.columns.count,
       table.columns[index].isGenerated, let declared = typing.declaredType(of: column.expression), declared.isVirtual,
       !planner.image.indexes(of: table.id).contains(where: { $0.parts.contains { $0.column == index + 1 } }),
-      let all = try? analyzer.inDialect(
-        [], { () throws(SQLError) in try analyzer.writes.generatedValues(table, of: relation) }),
-      let value = all.first(where: { $0.column == index })?.value
+      let standard = generated(index, of: table, relation)
     else { return column }
-    let moments = analyzer.rangeTable.columns(in: [value], of: [relation]).filter { $0.type.base == .timestamptz }
-    guard !moments.isEmpty else { return column }
+    let value = (try? analyzer.followingSession { generated(index, of: table, relation) }) ?? standard
+    let sources = analyzer.rangeTable.columns(in: [value], of: [relation]).filter {
+      $0.type.base == .timestamptz || value != standard
+    }
+    guard !sources.isEmpty else { return column }
     // The stored value also stands for the missing row of an outer join.
-    let hasMoment = typing.disjunction(moments.map { .isNull($0, isNegated: true) })
+    let hasSource = typing.disjunction(sources.map { .isNull($0, isNegated: true) })
     var computed = column
     computed.expression = typing.declaring(
-      .caseWhen([.init(condition: hasMoment, result: value)], otherwise: column.expression, type), as: declared)
+      .caseWhen([.init(condition: hasSource, result: value)], otherwise: column.expression, type), as: declared)
     return computed
+  }
+
+  /// The same for a field of a trigger's OLD or NEW; nil if it keeps its stored value.
+  func inSession(field index: Int, of id: ObjectID, _ field: (Int) -> TypedExpression) -> TypedExpression? {
+    guard let table = planner.image.tables[id], MySQLTable(table, planner.image).declared(index)?.isVirtual == true
+    else { return nil }
+    let stored = TableExpressions(table, planner)
+    let column = stored.analyzer.scopeColumns(stored.relation)[index]
+    stored.analyzer.mysql = []
+    let value = VirtualColumns(analyzer: stored.analyzer).inSession(column).expression
+    analyzer.dependencies.mysqlSettings = planner.session.mysql
+    guard value != column.expression else { return nil }
+    let read = table.columns.indices.filter { value.reads([$0], of: stored.relation) }
+    return value.replacingColumns(of: stored.relation, Dictionary(uniqueKeysWithValues: read.map { ($0, field($0)) }))
+  }
+
+  private func generated(_ index: Int, of table: TableDefinition, _ relation: Int) -> TypedExpression? {
+    let all = try? analyzer.inDialect([]) { () throws(SQLError) in
+      try analyzer.writes.generatedValues(table, of: relation)
+    }
+    return all?.first { $0.column == index }?.value
   }
 }

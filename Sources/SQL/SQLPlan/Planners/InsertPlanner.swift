@@ -89,7 +89,7 @@ struct InsertPlanner {
   func source(_ scope: Scope, _ common: [CommonTableQuery]) throws(SQLError) -> InsertPlan.Source {
     switch statement.source {
     case .defaultValues:
-      if joinsRuleRows || table.columns.contains(where: analyzer.planner.hasRowDefault) {
+      if joinsRuleRows || !RowDefaults(table, analyzer).columns.isEmpty {
         return try values([[]], scope, common)
       }
       var row: [PlanParameter] = []
@@ -109,9 +109,8 @@ struct InsertPlanner {
   }
 
   private func defaultSlot(_ index: Int, given: [Int]) throws(SQLError) -> InsertSlot {
-    if analyzer.planner.hasRowDefault(table.columns[index]) {
-      return try RowDefaults(table, analyzer).slot(of: index, given: given)
-    }
+    let rowDefaults = RowDefaults(table, analyzer)
+    if rowDefaults.columns.contains(index) { return try rowDefaults.slot(of: index, given: given) }
     return .value(try parameter(analyzer.writes.defaultValue(index, of: table)))
   }
 
@@ -418,7 +417,7 @@ struct InsertPlanner {
     }
     let storedAsGiven = places.indices.filter { places[$0] == SQLText(parameter: $0 + 1) }
     if let autoIncrement, autoIncrement.check != nil {
-      places[autoIncrement.column] = checkedPlace(of: autoIncrement.column, places)
+      places[autoIncrement.column] = checkedPlace(of: autoIncrement, places)
     }
     let replaces = statement.replaces && statement.onConflict == nil
     if replaces { places = refusingNull(places) }

@@ -444,12 +444,15 @@ package struct InsertPlan: Sendable {
     package var isReturned: Bool
     /// Whether that row's value becomes LAST_INSERT_ID().
     package var remembersExisting: Bool
-    /// If set, each row is followed by whether its value was generated, and tablets refuse such a value if a row has it.
+    /// If set, tablets refuse a generated value that a row has. Each row is followed by 0 for an explicit value, and otherwise by
+    /// the value's rank: that many values up to it are free for the row, unless earlier rows have got them.
     package var check: Check?
     /// Whether no unique key would notice a duplicate in another partition, so that other loops must learn of explicit values.
     package var announcesExplicitValues = false
-    /// Whether the rows come from a query, so that their number is unknown at first.
-    package var isBulk = false
+    /// The number of rows that InnoDB would expect; 0 if they come from a query.
+    package var rowCount = 1
+    /// Whether the tablet gives the value of a skipped or updated row to the next row, as InnoDB does.
+    package var reusesValues = false
     /// False in PostgreSQL's dialect, where the column's default generates values, and explicit ones only advance the counter.
     package var replacesNull = true
 

@@ -63,6 +63,6 @@ extension Analyzer {
       if let (place, attribute) = column.access { require(.select, at: place, attributes: [attribute]) }
       if case .column(let entry, let index, _) = column.expression { require(.select, on: entry, columns: [index]) }
     }
-    return mysql == nil ? columns : columns.map(VirtualColumns(analyzer: self).inSessionZone)
+    return mysql == nil ? columns : columns.map(VirtualColumns(analyzer: self).inSession)
   }
 }

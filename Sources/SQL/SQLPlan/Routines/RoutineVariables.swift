@@ -84,6 +84,11 @@ extension ExpressionAnalyzer {
     if let type = analyzer.variables?.types[slot] {
       analyzer.noteName { $0.fields.append((type.withoutDomain.oid, field)) }
     }
+    if let table = analyzer.variables?.rowTable, analyzer.variables?.fieldTypes[slot] == nil,
+      let computed = VirtualColumns(analyzer: analyzer).inSession(field: place, of: table, { value(slot, field: $0) })
+    {
+      return computed
+    }
     return value(slot, field: place)
   }
 

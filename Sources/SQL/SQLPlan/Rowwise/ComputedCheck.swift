@@ -24,8 +24,12 @@ package struct ComputedCheck: Sendable {
   static func all(of table: TableDefinition, _ statement: Analyzer) throws(SQLError) -> [ComputedCheck] {
     let planner = statement.planner
     var owners: [CheckDefinition: Set<ObjectID>] = [:]
+    // Tablets test checks under the default settings. A session with others must pass its own reading too.
+    let hasOwnSettings =
+      !table.checks.isEmpty && !table.options.isEmpty && !planner.session.ignoresPolicies
+      && statement.mysqlSettings.forTables != MySQLSettings()
     for leaf in table.partitioning == nil ? [table] : planner.image.leaves(of: table.id) {
-      for check in leaf.checks where isPlaceholder(check.storageExpression) {
+      for check in leaf.checks where hasOwnSettings || isPlaceholder(check.storageExpression) {
         owners[check, default: []].insert(leaf.id)
       }
     }
@@ -35,7 +39,13 @@ package struct ComputedCheck: Sendable {
     let byTablet = Dictionary(uniqueKeysWithValues: generated.filter { !$0.value.callsRoutine }.map { ($0, $1) })
     var checks: [ComputedCheck] = []
     for (check, tables) in owners.sorted(by: { ($0.key.name, $0.key.expression) < ($1.key.name, $1.key.expression) }) {
-      let test = try stored.analyzer.typing.coerceToBoolean(stored.analyze(check.expression), clause: "CHECK", at: -1)
+      var value = try stored.analyze(check.expression)
+      if !isPlaceholder(check.storageExpression) {
+        let own = try stored.analyzer.followingSession { () throws(SQLError) in try stored.analyze(check.expression) }
+        guard let own, own != value else { continue }
+        value = own
+      }
+      let test = try stored.analyzer.typing.coerceToBoolean(value, clause: "CHECK", at: -1)
       let condition = try stored.parameter(test.replacingColumns(of: stored.relation, byTablet))
       checks.append(ComputedCheck(name: check.name, condition: condition, tables: tables))
     }

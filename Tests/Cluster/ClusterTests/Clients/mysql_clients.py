@@ -4,6 +4,7 @@ import contextlib
 import datetime
 import decimal
 import io
+import re
 import socket
 import subprocess
 import sys
@@ -444,6 +445,17 @@ def timestamps_in_named_zones() -> None:
     ask(session, "DROP TABLE older, older_copy")
 
 
+def loaded_rows_get_innodb_keys() -> None:
+    session = connect(local_infile=True)
+    ask(session, "CREATE TABLE loaded (id int AUTO_INCREMENT PRIMARY KEY, n int UNIQUE)")
+    with tempfile.NamedTemporaryFile("w") as file:
+        print(*(number // 2 for number in range(510)), sep="\n", file=file, flush=True)
+        ask(session, f"LOAD DATA LOCAL INFILE '{file.name}' INTO TABLE loaded (n)")
+    ask(session, "INSERT INTO loaded (n) VALUES (255)")
+    same(ask(session, "SELECT id FROM loaded WHERE n >= 254 ORDER BY n"), [(255,), (512,)])
+    ask(session, "DROP TABLE loaded")
+
+
 def declarations_in_both_dialects() -> None:
     url = f"postgresql://abc:abc@127.0.0.1:{PORT}/postgres"
     my, pg = connect(), psycopg.connect(url, autocommit=True)
@@ -458,6 +470,9 @@ def declarations_in_both_dialects() -> None:
     dump = subprocess.run(["pg_dump", "--table=graded*", url], capture_output=True, check=True).stdout
     ask(my, "DROP VIEW graded_halves")
     ask(my, "DROP TABLE graded")
+    # The declarations follow columns that are moved by hand.
+    dump, moves = re.subn(rb"(    n bigint.*,\n)(    twice .*,\n)", rb"\2\1", dump)
+    same(moves, 3)
     subprocess.run(["psql", "--set=ON_ERROR_STOP=1", url], input=dump, stdout=subprocess.DEVNULL, check=True)
     same(ask(my, "SELECT *, twice FROM graded ORDER BY grade, id"), [(5, "z*/", 2**64 - 1, 2), (1, "a%", 0, 4), (6, "a%", 7, 4)])
     same(ask(pg, "SELECT half::text, word FROM graded_halves"), [("2.5000", None)])
@@ -578,7 +593,7 @@ def reflection() -> None:
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
               referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
-              searching_partitions, bytewise_columns, timestamps_in_named_zones,
+              searching_partitions, bytewise_columns, timestamps_in_named_zones, loaded_rows_get_innodb_keys,
               orders_in_both_dialects, truncated_names, missing_parent,
               ids_across_partitions, ranks_under_row_security, out_parameters, plans_and_status, reflection,
               declarations_in_both_dialects):
