@@ -27,7 +27,7 @@ struct JoinOrders {
       } else if isShown, case let costs = JoinCosts(select, joining: query.ownRelations, shards),
         costs.isReliable(for: query)
       {
-        orders[Set(query.ownRelations)] = costs.cheapestOrder()
+        orders[Set(query.ownRelations)] = costs.subquery == nil ? costs.cheapestOrder() : costs.orderWithSubquery(query)
       }
     }
   }
@@ -70,6 +70,8 @@ private struct JoinCosts {
   private let inner: [Int]
   /// The right sides of left joins, which come last.
   private let padded: [Int]
+  /// The first inner relation that is a set operation or has a LIMIT.
+  private(set) var subquery: (id: Int, query: Query)?
 
   init(_ select: Select, joining relations: [Int], _ shards: ShardQueries) {
     self.shards = shards
@@ -79,6 +81,14 @@ private struct JoinCosts {
       select.joinConditions?.inner
       ?? (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
     conjuncts = (written + inner.flatMap { shards.predicates[$0] ?? [] }).withoutRepeats
+    for id in inner.reversed() where !shards.rangeTable[id].isLateral {
+      guard case .subquery(let query) = shards.rangeTable[id].source, !query.hasOneRowAtMost else { continue }
+      if case .setOperation = query.body {
+        subquery = (id, query)
+      } else if query.limit != nil {
+        subquery = (id, query)
+      }
+    }
   }
 
   /// False if SQLite may know a better order: an index could replace a sort, or serve a condition that `ScanOrder` does not know.
@@ -88,7 +98,7 @@ private struct JoinCosts {
       conjuncts.allSatisfy({ $0.relations.isDisjoint(with: padded) || $0.relations.isDisjoint(with: inner) })
     else { return false }
     let sorted = query.limit == nil ? [] : (select.groupBy + query.orderBy.map(\.expression)).prefix(1)
-    for id in inner {
+    for id in inner where id != subquery?.id {
       let special = shards.rangeTable[id].indexes
       guard let table = TableEstimates(id, shards.rangeTable, shards.image), let own = scan(id, after: []),
         special.keys.isEmpty, special.expressions.isEmpty, special.conditions.isEmpty
@@ -121,6 +131,26 @@ private struct JoinCosts {
   func cheapestOrder(from first: Int? = nil) -> [Int] {
     let starts = inner.contains { $0 == first } ? inner.filter { $0 == first } : Array(inner.prefix(Self.maximumTables))
     return (starts.map(order).min { $0.cost < $1.cost }?.order ?? []) + padded
+  }
+
+  /// nil if the best order depends on the sizes, or if `JoinBranches` decides it.
+  func orderWithSubquery(_ join: Query) -> [Int]? {
+    guard let (id, query) = subquery,
+      conjuncts.contains(where: { BreakTies.isJoinOfColumns($0) && $0.relations.contains(id) })
+    else { return nil }
+    let (tables, isStored) = (inner.filter { $0 != id }, query.plainBranches == nil)
+    guard isStored || join.limit == nil && tables.count == 1 else { return nil }
+    let joined = conjuncts.filter { $0.relations.contains(id) }.flatMap(\.children)
+    let searchesTable = tables.compactMap { TableEstimates($0, shards.rangeTable, shards.image) }.contains { table in
+      let columns = joined.compactMap(table.column)
+      return table.indexes.flatMap(\.parts).contains { columns.contains($0.column - 1) }
+    }
+    guard searchesTable else { return tables.map(order).min { $0.cost < $1.cost }.map { $0.order + padded } }
+    // All rows of a stored subquery are computed anyway, and any other start would scan a table.
+    guard isStored, tables.allSatisfy({ scan($0, after: [])?.selectivity == 0 }),
+      tables.contains(where: { scan($0, after: [id])?.selectivity ?? 0 > 2 })
+    else { return nil }
+    return cheapestOrder(from: id)
   }
 
   private func order(from first: Int) -> (order: [Int], cost: Double) {

@@ -46,8 +46,9 @@ struct KeepScanOrder {
         for branch in source.plainBranches ?? [] where branch.orderBy.isEmpty { orderInputs(of: branch) }
       }
       guard case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) else { continue }
-      // As the inner loop or, if that would find one row, as the outer one.
-      let orders = [[id], Set(query.ownRelations)].compactMap {
+      // Unless the order is fixed: as the inner loop or, if that would find one row, as the outer one.
+      let loops = select.isOrdered ? [Set(query.ownRelations.drop { $0 != id })] : [[id], Set(query.ownRelations)]
+      let orders = loops.compactMap {
         ScanOrder(id, conditions, unread: $0, rangeTable, rewriter.image)?.keys(
           after: [], reading: usedColumns[id] ?? [])
       }
@@ -70,6 +71,7 @@ struct KeepScanOrder {
       }
       query.body = .setOperation(operation, isAll: isAll, left: sides[0], right: sides[1])
     }
+    if readsSubquery(query), rewriter.readsPieces(query) { query = joins.apply(to: query) ?? query }
     guard case .select(let select) = query.body else { return query }
     if readsSubquery(query), groupsShowOrder(query, select) { query = orderingSources(of: query) }
     if select.isGrouped { return orderingGroups(query, select) }
@@ -87,6 +89,12 @@ struct KeepScanOrder {
       query = mapSources(of: query) { ordered($0, isShown: true) }
     }
     if readsSubquery(query) { orderInputs(of: query) }
+    // SQLite joins the branches of a UNION ALL one after another, so the keys of the first table do not ascend.
+    if select.isOrdered, query.limit == nil, select.distinct == .no, !isComputedInOrder,
+      select.from.filterable.contains(where: isUnionAll)
+    {
+      return query
+    }
     let keys = keys(select, after: query.orderBy)
     if draws, keys.isEmpty, shared.isDisjoint(with: query.ownRelations), case let scan = self.keys(select, after: []),
       !scan.isEmpty
@@ -129,6 +137,10 @@ struct KeepScanOrder {
     var grouped = select
     grouped.groupBy = select.targets
     return !firstRows.fixedInGroups(grouped).isSuperset(of: rangeTable.columns(in: others, of: Set(query.ownRelations)))
+  }
+
+  private func isUnionAll(_ id: Int) -> Bool {
+    if case .subquery(let source) = rangeTable[id].source { source.plainBranches?.count ?? 0 > 1 } else { false }
   }
 
   private func readsSubquery(_ query: Query) -> Bool {
