@@ -141,15 +141,17 @@ extension QueryExecution {
     return try await query.openLocking(plan, parameters, scope)
   }
 
-  /// Under InnoDB's REPEATABLE READ: locks the rows that the query is about to read, and keeps out inserts among them.
+  /// Locks the rows that a query of MySQL's dialect is about to read. At REPEATABLE READ, it also keeps out inserts among them.
   private func lockReads(of plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope)
     async throws(AttemptFailure)
   {
-    guard let transaction = session.transaction, transaction.mayLockGaps, !transaction.isReadOnly else { return }
+    guard let transaction = session.transaction, transaction.mayLockReads, !transaction.isReadOnly else { return }
     let queries = engine.queries
-    for lock in plan.readLocks {
+    for lock in plan.readLocks where transaction.writesNewest || !lock.needsRepeatableRead {
       do throws(AttemptFailure) {
-        if let probe = lock.sizeProbe,
+        if !transaction.writesNewest, let rows = lock.matchingRows {
+          try await queries.openLocking(rows, parameters, scope).close()
+        } else if let probe = lock.sizeProbe,
           try await store(queries.open(probe, parameters, scope), probe.columnCount, scope).rowCount > 0
         {
           let tablets = lock.rows.locks?.relations.flatMap { $0.remaining(parameters) } ?? []

@@ -73,6 +73,8 @@ package final class SessionTransaction {
   }
   private var usedQuerySnapshot: SharedSnapshot?
   package var hasAnySnapshot: Bool { snapshot != nil || usedQuerySnapshot?.snapshot != nil }
+  /// Whether it takes the locks of `QueryPlan.readLocks`.
+  package var mayLockReads: Bool { !isRepeatableRead && !readsNewest }
   package var mayLockGaps: Bool { writesNewest && !readsNewest }
   /// For a plain UPDATE or DELETE. If that is the whole transaction, nothing later relies on the rows that it did not find.
   package var locksGaps: Bool { mayLockGaps && machine.state != .single }

@@ -84,8 +84,9 @@ extension TransactionControl {
   }
 
   /// In InnoDB, a subquery in SET, DO, IF or RETURN sees the latest committed rows, unless a SELECT has called its program.
-  private var skipsSnapshotOfQueries: Bool {
-    guard session.transaction?.snapshotOfQueries != nil else { return false }
+  private var skipsSnapshotOfQueries: Bool { session.transaction?.snapshotOfQueries != nil && isExpressionOutsideSelect }
+
+  private var isExpressionOutsideSelect: Bool {
     let purpose = session.routines.statement?.purpose
     if session.routines.computesClientValues { return purpose == nil || purpose == .expression }
     guard purpose == .expression else { return false }
@@ -94,10 +95,10 @@ extension TransactionControl {
 
   /// Such a subquery also locks the rows that it reads. That matters only if its transaction can write afterwards.
   package var locksReadsOfExpression: Bool {
-    guard let transaction = session.transaction, transaction.mayLockGaps, transaction.replicaReading == nil else {
+    guard let transaction = session.transaction, transaction.mayLockReads, transaction.replicaReading == nil else {
       return false
     }
-    guard !transaction.isBlock else { return skipsSnapshotOfQueries }
+    guard !transaction.isBlock else { return isExpressionOutsideSelect }
     guard session.routines.statement?.purpose == .expression, let scope = session.scope else { return false }
     return scope.isWithinWrite || scope.isNested && session.routines.computesClientValues
   }

@@ -199,7 +199,7 @@ package struct ShardWrites {
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
     (request.parameters, request.givesWay) = (chunk.parameters, writer.givesWay)
     // As in InnoDB, the rows that keep out those of INSERT IGNORE stay until the transaction ends.
-    if !commits, transaction.locksGaps {
+    if !commits, session.dialect.writesNewestRows, transaction.mayLockReads, transaction.machine.state != .single {
       for place in chunk.fragments.indices where chunk.fragments[place].kind == .insertOrSkip {
         request.fragments[place].unchangedStrength = .keyShare
       }

@@ -7,6 +7,19 @@ package struct ReadLock: Sendable {
   package var rows: QueryPlan
   /// Set if all rows are read. It returns a row if they are so many that the tablets are locked instead.
   package var sizeProbe: QueryPlan?
+  /// Replaces both at READ COMMITTED, where InnoDB releases the scanned rows that do not match.
+  package var matchingRows: QueryPlan?
+  /// Set for INSERT … SELECT and the UPDATE of one table, which lock nothing at READ COMMITTED.
+  package var needsRepeatableRead = false
+}
+
+extension QueryPlan {
+  /// See `ReadLock.needsRepeatableRead`.
+  var lockingOnlyRepeatableReads: QueryPlan {
+    var plan = self
+    for place in readLocks.indices { plan.readLocks[place].needsRepeatableRead = true }
+    return plan
+  }
 }
 
 /// Plans the shared locks that InnoDB takes on the rows which a write only reads.
@@ -125,7 +138,7 @@ struct ReadLockPlanner {
         let first = found.isUnique ? nil : firstRows(of: query, select)
         // Each `INSERT … SELECT max(k) + 1` would wait for the other's predicate lock, so they take turns.
         let takesTurns = table.id == insertedTable && (select.isGrouped || first?.orderBy.isEmpty == false)
-        try lock(id, first, keys: found.keys, guards: own.filter { relations($0).isEmpty }, isExclusive: takesTurns)
+        try lock(id, first, found, guards: own.filter { relations($0).isEmpty }, isExclusive: takesTurns)
       }
       let whole = Self.exists(rows(of: id, []))
       if canRepeat(whole), relations(whole).isEmpty { loops[id] = found.keys + found.filters }
@@ -285,13 +298,16 @@ struct ReadLockPlanner {
 
   /// - Parameter guards: conditions without columns. If one is false, no row is read.
   private mutating func lock(
-    _ id: Int, _ first: Query?, keys: [TypedExpression], guards: [TypedExpression], isExclusive: Bool
+    _ id: Int, _ first: Query?, _ found: Lookup, guards: [TypedExpression], isExclusive: Bool
   )
     throws(SQLError)
   {
-    var query = first ?? rows(of: id, keys + guards)
+    var query = first ?? rows(of: id, found.keys + guards)
     var lock = ReadLock(rows: try locking(id, query, isExclusive: isExclusive))
-    if first == nil, keys.isEmpty {
+    if first == nil, found.keys.isEmpty {
+      if !found.filters.isEmpty {
+        lock.matchingRows = try locking(id, rows(of: id, found.filters + guards), isExclusive: isExclusive)
+      }
       query.commonTables = commonTables
       query.limit = .constant(.integer(1), .int8)
       query.offset = .constant(.integer(Self.maximumRowsOfWholeTable), .int8)

@@ -65,6 +65,7 @@ extension RowwisePlanner {
       rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query, isMySQL: analyzer.mysql != nil)
     var plan = try planner.plan()
     plan.readLocks = readLocks
+    if given[0].event == .update, joined.isEmpty { plan = plan.lockingOnlyRepeatableReads }
     let rowLocks =
       locks.isEmpty || image.featureLevel < FeatureLevel.rowLocks
       ? nil

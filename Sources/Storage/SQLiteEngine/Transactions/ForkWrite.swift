@@ -82,9 +82,7 @@ struct ForkWrite: Sendable {
       for place in obstacles.indices { obstacles[place].strength = .keyShare }
       // DO UPDATE also locks the rows that its WHERE leaves alone, and INSERT IGNORE the existing rows.
       if fragment.kind == .upsert ? fragment.counting == nil : fragment.unchangedStrength == .keyShare {
-        otherLocks = try locking.rows(inTheWayOf: proposed, on: connection).map {
-          TabletLocks.Row($0, fragment.unchangedStrength)
-        }
+        otherLocks = try locking.rows(inTheWayOf: proposed, fragment.unchangedStrength, on: connection)
         if locking.hasHiddenKey, footprint.inserts {
           // Its own new rows do not have their final keys yet.
           let own = Set(try connection.locks(of: changes).rows.map(\.name))

@@ -24,6 +24,8 @@ final class RowLocking: Sendable {
   /// Whether SQLite numbers the rows, because the table has no primary key.
   let hasHiddenKey: Bool
 
+  var hasUniqueIndexes: Bool { !uniqueIndexes.isEmpty }
+
   /// Inputs of unique indexes that have several: if one of them changes, the recorder notes the others too.
   var columnGroups: [[Int]] { uniqueIndexes.map(\.inputs).filter { $0.count > 1 } }
 
@@ -164,7 +166,8 @@ final class RowLocking: Sendable {
   }
 
   /// The rows that have the key or a unique value of one of these new rows.
-  func rows(inTheWayOf inserts: [UInt8], on connection: TabletConnection) throws(EngineFailure) -> [RowKey] {
+  /// As in InnoDB, a row with the same primary key is locked against all changes.
+  func rows(inTheWayOf inserts: [UInt8], _ strength: RowLockStrength, on connection: TabletConnection) throws(EngineFailure) -> [Row] {
     var proposed: [[StoredValue]] = []
     do throws(ChangeReader.Failure) {
       try Self.read(inserts) { _, bytes, row, _ in
@@ -185,13 +188,14 @@ final class RowLocking: Sendable {
           "\(select) WHERE \(keyNames.map { "\($0) = ?" }.joined(separator: " AND "))")
         for row in proposed { found += try statement.all(key.map { row[$0] }) }
       }
+      let sharedCount = hasHiddenKey ? .max : found.count
       for index in uniqueIndexes {
         let statement = try database.prepare("\(select) WHERE \(index.test)")
         for value in try index.values(of: proposed.map { row in index.inputs.map { row[$0] } }, on: database) {
           found += try statement.all(value)
         }
       }
-      return found.map { RowCodec.encode($0) }
+      return found.enumerated().map { Row(RowCodec.encode($1), $0 < sharedCount ? max(strength, .share) : strength) }
     }
   }
 

@@ -9,12 +9,14 @@ struct ForkUpdate: Sendable {
   private let steps: [TabletView.Update.Step]
   private let definitions: [TabletRedefinition]
   private let dropsConstraints: Bool
+  private let keepsIdentity: Bool
   /// See `TabletView.overtaken`.
   private let overtaken: Set<Int>
 
   @LoopActor
   init(_ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction) {
     (steps, definitions, dropsConstraints) = (update.steps, view.own.definitions, update.dropsConstraints)
+    keepsIdentity = update.keepsIdentity
     overtaken = view.overtaken?.snapshot == transaction.snapshot ? view.overtaken?.rows ?? [] : []
     isSmall =
       definitions.isEmpty && !update.dropsConstraints && update.steps.allSatisfy { $0.changes.inMemory != nil }
@@ -25,7 +27,7 @@ struct ForkUpdate: Sendable {
   func run(on connection: TabletConnection) throws(EngineFailure) {
     try connection.inTransaction { () throws(EngineFailure) in
       connection.definitions = definitions
-      if dropsConstraints { try connection.dropConstraints() }
+      if dropsConstraints { try connection.dropConstraints(except: keepsIdentity ? connection.identifyingIndex() : nil) }
       let applier = try ChangeApplier(connection, allowsAddedColumns: true)
       var kept = overtaken
       for step in steps {
@@ -44,7 +46,7 @@ struct ForkUpdate: Sendable {
 }
 
 extension ChangeApplier {
-  /// Undoes a commit, except for changes of the kept rows and unique values. What those changes touch is kept too, so that
+  /// Undoes a commit, except for changes of the kept rows, by the keys that are still unique. What those changes touch is kept too, so that
   /// earlier ones still fit.
   fileprivate func undo(_ commit: LargeBytes, keeping kept: inout Set<Int>, on connection: TabletConnection)
     throws(EngineFailure)

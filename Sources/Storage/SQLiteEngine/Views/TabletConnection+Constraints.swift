@@ -3,9 +3,24 @@ import StorageEngine
 import TabletSQL
 
 extension TabletConnection {
+  /// Without a primary key, InnoDB identifies rows by the first unique index whose columns are all NOT NULL.
+  func identifyingIndex() throws(EngineFailure) -> String? {
+    guard try rowLocking().hasHiddenKey else { return nil }
+    let name = TabletSchema.literal(.text(TabletSchema.tableName(tablet)))
+    return try rows(
+      """
+      SELECT i.name FROM pragma_index_list(\(name)) i WHERE i."unique" AND NOT i.partial AND NOT EXISTS (
+        SELECT 1 FROM pragma_index_info(i.name) WHERE cid NOT IN (SELECT cid FROM pragma_table_xinfo(\(name)) WHERE "notnull"))
+      ORDER BY length(i.name), i.name
+      """
+    ).first?.first?.textValue
+  }
+
   /// Removes NOT NULL and UNIQUE from a fork's schema, so that it can hold rows that are older than these constraints.
   /// Call it within a transaction of an applier, which ignores CHECK anyway. No statement may write the fork afterwards.
-  func dropConstraints() throws(EngineFailure) {
+  ///
+  /// - Parameter kept: the name of an index that stays unique.
+  func dropConstraints(except kept: String?) throws(EngineFailure) {
     let name = TabletSchema.literal(.text(TabletSchema.tableName(tablet)))
     let table = try rows("SELECT sql FROM main.sqlite_schema WHERE name = \(name)").first?.first?.textValue ?? ""
     let version = (try integer("PRAGMA main.schema_version") ?? 0) + 1
@@ -15,7 +30,8 @@ extension TabletConnection {
         "UPDATE main.sqlite_schema SET sql = \(TabletSchema.literal(.text(TabletSchema.withoutNotNull(table)))) "
           + "WHERE name = \(name)",
         "UPDATE main.sqlite_schema SET sql = 'CREATE' || substr(sql, length('CREATE UNIQUE ')) "
-          + "WHERE tbl_name = \(name) AND substr(sql, 1, length('CREATE UNIQUE ')) = 'CREATE UNIQUE '",
+          + "WHERE tbl_name = \(name) AND substr(sql, 1, length('CREATE UNIQUE ')) = 'CREATE UNIQUE ' "
+          + "AND name IS NOT \(TabletSchema.literal(kept.map(StoredValue.text) ?? .null))",
         "PRAGMA main.schema_version = \(version)", "PRAGMA writable_schema = RESET",
       ])
     }

@@ -50,6 +50,8 @@ final class TabletView {
     fileprivate(set) var isNew = false
     /// The rows that it brings back may violate the table's present constraints.
     fileprivate(set) var dropsConstraints = false
+    /// Only own changes may violate them, so the index that identifies rows stays unique.
+    fileprivate(set) var keepsIdentity = false
     fileprivate var redefines = false
     fileprivate let kind: Kind
   }
@@ -75,6 +77,8 @@ final class TabletView {
   /// The rows that it has written although they had changed since a snapshot, by `Row.name`, among its changes up to the
   /// mark. That snapshot shows them as it has written them.
   private(set) var overtaken: (snapshot: Moment, mark: Int, rows: Set<Int>)?
+  /// Known once `overtaken` is.
+  var hasUniqueIndexes = false
   /// See `TabletHistory.Commit`.
   var movedRows: [Int: RowMove] = [:]
   /// What was changed after a snapshot, by the commits up to a sequence number.
@@ -132,7 +136,10 @@ final class TabletView {
     if found == nil, let version = history.newest, let later = history.commits(after: snapshot ?? .never) {
       let copy = history.shownFork.map { PageFile(copying: $0.file) }
       let fork = Fork(tablet: history.tablet, schema: history.schema, file: copy ?? PageFile(version))
-      let dropsConstraints = !isWritten && !later.isEmpty && snapshot?.covers(history.alteredSince) == false
+      let isAltered = snapshot?.covers(history.alteredSince) == false
+      // An own row may have a unique value that another row still has in the snapshot.
+      let mayRepeatValues = hasUniqueIndexes && overtaken?.snapshot == snapshot && overtaken?.rows.isEmpty == false
+      let dropsConstraints = !isWritten && !later.isEmpty && (isAltered || mayRepeatValues)
       let origin = (dropsConstraints ? PageFile.newStamp() : history.schema, definitionIndex)
       found = Update(
         cache: Cache(
@@ -140,7 +147,7 @@ final class TabletView {
           hasForeignChanges: !later.isEmpty || !history.ahead.isEmpty || copy != nil),
         steps: (copy == nil ? history.ahead : []).map { Update.Step(changes: $0.changes) }
           + later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
-        dropsConstraints: dropsConstraints, kind: kindInUse)
+        dropsConstraints: dropsConstraints, keepsIdentity: !isAltered, kind: kindInUse)
     }
     guard var update = found else { return nil }
     let lacking = update.cache.mark..<shown
