@@ -84,7 +84,9 @@ extension TransactionControl {
   }
 
   /// In InnoDB, a subquery in SET, DO, IF or RETURN sees the latest committed rows, unless a SELECT has called its program.
-  private var skipsSnapshotOfQueries: Bool { session.transaction?.snapshotOfQueries != nil && isExpressionOutsideSelect }
+  private var skipsSnapshotOfQueries: Bool {
+    session.transaction?.snapshotOfQueries != nil && isExpressionOutsideSelect
+  }
 
   private var isExpressionOutsideSelect: Bool {
     let purpose = session.routines.statement?.purpose

@@ -156,7 +156,9 @@ extension WriteExecution {
   }
 
   /// Runs the searches of an UPDATE. If a value fails, it undoes their effects and replays the rows: see `RowwisePlan.replay`.
-  func begin(_ writes: [RowwiseWrite], orReplay replay: () async throws -> Void) async throws {
+  ///
+  /// - Returns: the outcome of a replay that has done the whole write.
+  func begin(_ writes: [RowwiseWrite], orReplay replay: () async throws -> WriteOutcome) async throws -> WriteOutcome? {
     let (transaction, start) = (session.transaction, AttemptStart(session))
     let savepoint = transaction.map { transactions.setSavepoint(in: $0) }
     defer { if let savepoint { transaction?.machine.release(savepoint) } }
@@ -166,9 +168,11 @@ extension WriteExecution {
       else { throw error }
       if let transaction, let savepoint { try await transactions.rollBack(transaction, to: savepoint) }
       try await start.restore()
-      try await replay()
-      throw error
+      let outcome = try await replay()
+      guard writes[0].plan.replayMaySucceed else { throw error }
+      return outcome
     }
+    return nil
   }
 
   /// The highest value of an integer column, whatever the role may read; 0 without rows.

@@ -192,7 +192,8 @@ package final class WriteExecution {
     do {
       try await WriteRules.run(around: writes) { writes in
         if let replay = plan.replay.first {
-          try await begin(writes) { _ = try await write(replay, parameters, columnCount, end) }
+          let replayed = try await begin(writes) { try await write(replay, parameters, columnCount, end) }
+          if let replayed { return writes[0].outcome = replayed }
         } else {
           for write in writes { try await write.begin() }
         }

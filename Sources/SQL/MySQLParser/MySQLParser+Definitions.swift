@@ -176,6 +176,8 @@ extension MySQLParser {
     }
     if take("partition", "by") { table.partitioning = try PartitionParser.partitioning(&self) }
     (table.ignores, table.replaces) = (take("ignore"), take("replace"))
+    isInTableQuery = true
+    defer { isInTableQuery = false }
     if take("as") || isAtQuery { table.query = try query() }
     return .createTable(table)
   }

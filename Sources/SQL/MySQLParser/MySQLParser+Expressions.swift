@@ -190,8 +190,7 @@ extension MySQLParser {
           name: parts.dropLast() + [parts[parts.count - 1].lowercased()], arguments: arguments, location: start))
     }
     if !locals.isEmpty, session != nil, let (value, declared) = locals[parts.joined(separator: ".").lowercased()] {
-      // CREATE TABLE … SELECT takes over the variable's type.
-      if let declared, tokens[0].key == "create", tokens[..<place].contains(where: { $0.key == "select" }) {
+      if let declared, isInTableQuery {
         return .call("_declared", Expression(value), .string(declared.encoded))
       }
       return .call("_value", Expression(value))

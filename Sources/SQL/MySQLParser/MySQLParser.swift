@@ -42,6 +42,8 @@ package struct MySQLParser {
   var programScope: ProgramScope?
   /// The values of a running program's variables, by their names in lower case.
   var locals: Locals = [:]
+  /// Set for the query of CREATE TABLE … SELECT, whose columns take over the types of `locals`.
+  var isInTableQuery = false
 
   init(
     _ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, session: Session? = nil,

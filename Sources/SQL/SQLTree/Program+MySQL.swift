@@ -57,6 +57,6 @@ extension Program {
     /// RESIGNAL may lack the SQLSTATE.
     case signal(state: String?, isAgain: Bool, items: [(name: String, value: SQL)])
     /// Without a number it is about the statement.
-    case diagnostics(number: SQL?, [(target: Target, item: String)])
+    case diagnostics(number: SQL?, isStacked: Bool, [(target: Target, item: String)])
   }
 }

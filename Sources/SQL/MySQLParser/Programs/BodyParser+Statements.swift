@@ -22,7 +22,7 @@ extension BodyParser {
   }
 
   private func sqlStatement() throws(SQLError) -> Program.MySQLAction {
-    let (start, first) = (beginSQL(), parser.place)
+    let start = beginSQL()
     var outer = (mode, parser.parsed)
     defer {
       (parser.mode, parser.parsed, parser.intoVariables, parser.rowAlias, parser.fieldVariables) = (
@@ -38,7 +38,7 @@ extension BodyParser {
     switch statement {
     case .into(let names, var query):
       query.mysql?.formUnion(
-        names.isEmpty || names.contains { $0.hasPrefix("@") } ? .assigns : assignmentMode(from: first))
+        names.isEmpty || names.contains { $0.hasPrefix("@") } ? .assigns : assignmentMode)
       let targets = try names.map { name throws(SQLError) in try target(named: name) }
       return .run(sql(from: start, .select(query)), into: targets)
     case .planned(.select) where scope.isNested, .show where scope.isNested, .explain where scope.isNested:
@@ -185,12 +185,12 @@ extension BodyParser {
   }
 
   private func diagnostics() throws(SQLError) -> Program.MySQLAction {
-    parser.take(any: "current", "stacked")
+    let isStacked = parser.take(any: "current", "stacked") == "stacked"
     try parser.expect("diagnostics")
     let number = parser.take("condition") ? try sqlExpression() : nil
     let known = number == nil ? ["number", "row_count"] : Self.conditionItems + ["returned_sqlstate"]
     return .diagnostics(
-      number: number,
+      number: number, isStacked: isStacked,
       try list {
         let target = try variableTarget()
         try parser.expect("=")

@@ -127,17 +127,13 @@ final class BodyParser {
 
   /// An expression whose value goes into a variable with a declared type.
   func assignedExpression() throws(SQLError) -> Program.SQL {
-    let (start, first) = (beginSQL(), parser.place)
+    let start = beginSQL()
     let value = try parser.expression()
-    return sql(from: start, .select(SelectStatement([value], mode: assignmentMode(from: first))))
+    return sql(from: start, .select(SelectStatement([value], mode: assignmentMode)))
   }
 
-  /// Strict mode applies as in a write. It spares queries, because a shard may test rows that MySQL's plan never reads.
-  func assignmentMode(from first: Int) -> MySQLMode {
-    let words = parser.tokens[first..<parser.place].map(\.key)
-    let isStrict = mode.contains(.strict) && !(words.contains("select") && words.contains("from"))
-    return mode.union(isStrict ? [.assigns, .strictComparisons] : .assigns)
-  }
+  /// Strict mode applies as in a write: see `ExpressionConditions`.
+  var assignmentMode: MySQLMode { mode.union(mode.contains(.strict) ? [.assigns, .strictComparisons] : .assigns) }
 
   private func condition() throws(SQLError) -> Program.SQL {
     try sqlExpression { .not(.not($0, location: -1), location: -1) }

@@ -12,6 +12,9 @@ extension Analyzer {
     defer { (clause, hasAggregates, hasWindows, setReturningRelations, mysql, viewCollation) = outer }
     viewCollation = statement.viewCollation ?? viewCollation
     (mysql, parent.subqueryClause) = (statement.mysql, clause)
+    let (conditions, outerReach) = (ExpressionConditions(analyzer: self), checks.reach)
+    defer { checks.reach = outerReach }
+    conditions.begin(statement)
     (hasAggregates, hasWindows, setReturningRelations) = (false, false, [])
     let scope = Scope(parent: parent)
     var tables: [CommonTableQuery] = []
@@ -28,6 +31,7 @@ extension Analyzer {
     }
     query.commonTables = tables
     if mysql?.contains(.assigns) == true { query = typing.unrounded(query) }
+    conditions.finish(&query, isLimited: statement.limit != nil)
     if let locks = try LockingClauses(analyzer: self).tabletLocks(statement.locking, query) {
       subqueryLocks.append(locks)
     }

@@ -34,6 +34,7 @@ final class Analyzer: AnalyzerPart {
   var variableUses = VariableUses()
   /// Set for an expression that the interpreter computes without a query.
   var isProgramExpression = false
+  var checks = ExpressionConditions.State()
   var changing = ChangingValues()
   var frozenReads = FrozenReads()
   /// See `RowwisePlanner.rowCondition`.

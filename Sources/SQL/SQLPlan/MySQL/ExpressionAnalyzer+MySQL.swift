@@ -13,7 +13,6 @@ extension ExpressionAnalyzer {
 
   /// The expressions that mean something else in MySQL's dialect; nil for the others.
   func mysqlExpression(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression? {
-    if let value = try ExpressionConditions(analyzer: analyzer).unchecked(expression, scope) { return value }
     switch expression {
     case .constant(.bitString(let digits), _):
       let bytes = try MySQLValue(bitString: digits)
@@ -37,7 +36,8 @@ extension ExpressionAnalyzer {
     case .collate(.function(let cast), let name, _):
       try QueryForms(analyzer: analyzer, scope: scope).checkCollation(name, of: cast)
       return nil
-    case .subquery(let subquery): return typing.drawingForEachRow(try analyzer.subquery(subquery, scope), of: scope)
+    case .subquery(let subquery):
+      return typing.drawingForEachRow(try ExpressionConditions(analyzer: analyzer).subquery(subquery, scope), of: scope)
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }
     case .function(let call) where call.name.count == 1: return try mysqlCall(call, scope)

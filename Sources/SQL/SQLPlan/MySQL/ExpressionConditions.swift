@@ -4,56 +4,98 @@ import SQLTypes
 
 /// The errors and warnings of expressions outside of INSERT and UPDATE.
 struct ExpressionConditions: AnalyzerPart {
-  /// Each checked division copies its dividend, so only this many are nested.
-  private static let maximumNesting = 4
-  private static let checkedDivisor = "checked divisor"
+  /// The parts of a select list that strict mode checks.
+  enum Reach { case nothing, functionArguments, everything }
+
+  struct State {
+    var reach = Reach.nothing
+    /// For the next query. Only the statement itself and the scalar subqueries of select lists get checks: elsewhere a shard
+    /// may compute rows that MySQL's plan never reads.
+    var nextReach = Reach.functionArguments
+    var hasChecks = false
+  }
+
+  /// The name of a check that must wait for ORDER BY and LIMIT: see `LateTargets`.
+  static let lateCheck = "late check"
+  fileprivate static let check = "value check"
+  fileprivate static let onlyWarning = "_only_warning"
 
   let analyzer: Analyzer
 
-  /// MySQL skips operands, as in `b <> 0 AND a / b > 1`, where SQLite computes all of them. So such an expression gets no checks.
-  /// nil for the others.
-  func unchecked(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression? {
-    guard analyzer.isProgramExpression || analyzer.mysql?.isSuperset(of: [.assigns, .strictComparisons]) == true,
-      maySkipOperands(expression)
-    else { return nil }
-    let outer = exchange(&analyzer.isProgramExpression, with: false)
-    defer { analyzer.isProgramExpression = outer }
-    return try typing.withoutStrictComparisons { () throws(SQLError) in try expressions.analyze(expression, scope) }
+  /// Whether a division by zero or a non-numeric string is an error here. SELECT … INTO spares the arguments of aggregates.
+  var isStrict: Bool {
+    analyzer.checks.reach == .everything
+      && (analyzer.clause == .select
+        || analyzer.clause == .aggregateArgument && analyzer.mysql?.contains(.assigns) == false)
   }
 
-  private func maySkipOperands(_ expression: Expression) -> Bool {
-    func isConstant(_ operand: Expression) -> Bool { if case .constant = operand { true } else { false } }
-    switch expression {
-    case .constant, .column, .caseWhen, .coalesce, .not, .isNull: return false
-    case .binary(let name, _, .column, _) where ["+", "-", "*", "/", "%"].contains(name[0]): return false
-    case .binary(_, let left, let right, _): return !isConstant(right) && left.map(isConstant) == false
-    case .function(let call):
-      return !["if", "ifnull", "coalesce", "mod", "_div"].contains(call.name[0])
-        && !call.arguments.dropFirst().allSatisfy(isConstant)
-    default: return true
+  /// Comes before the analysis of each query.
+  func begin(_ statement: SelectStatement) {
+    let reach = exchange(&analyzer.checks.nextReach, with: .nothing)
+    analyzer.checks.reach = .nothing
+    guard let mode = analyzer.mysql else { return }
+    let isAssigned = mode.isSuperset(of: [.assigns, .strictComparisons])
+    if isAssigned { analyzer.mysql?.remove(.strictComparisons) }
+    guard mode.contains(.strict), case .select(let core) = statement.body, core.groupBy.isEmpty, core.having == nil,
+      core.distinct == .no, statement.offset == nil
+    else { return }
+    if core.from.isEmpty, core.condition == nil { analyzer.mysql = mode }
+    analyzer.checks.reach = isAssigned ? .everything : reach
+  }
+
+  /// Limits the checks of a select list to the operands and rows that MySQL computes.
+  func finish(_ query: inout Query, isLimited: Bool) {
+    guard analyzer.checks.hasChecks || analyzer.mysql?.contains(.assigns) == true, case .select(var select) = query.body
+    else { return }
+    for (place, target) in select.targets.enumerated() where target.hasCheck || select.from.isEmpty {
+      guard !query.orderBy.contains(where: { $0.expression.hasCheck }) else {
+        select.targets[place] = target.withoutChecks
+        continue
+      }
+      let guarded = SkippedOperands(analyzer: analyzer).guarded(target)
+      select.targets[place] = isLimited ? guarded.withLateChecks : guarded
     }
+    query.orderBy = query.orderBy.map { $0.by($0.expression.withoutChecks) }
+    query.body = .select(select)
   }
 
-  /// In a stored program, a division by zero fails a strict assignment, and warns elsewhere. NULL can be divided by zero.
-  func divisor(_ value: TypedExpression, of dividend: TypedExpression) -> TypedExpression {
-    guard let mode = analyzer.mysql, mode.isSuperset(of: [.assigns, .errorForDivisionByZero]), typing.hasExactFunctions,
-      mode.contains(.strictComparisons) || analyzer.isProgramExpression, analyzer.rangeTable.entries.isEmpty,
-      value.literal.map({ MySQLValue($0, value.type).double() == 0 }) != false,
-      !value.isVolatile, !dividend.isVolatile, !dividend.callsRoutine, nesting(dividend) < Self.maximumNesting
+  func subquery(_ subquery: Subquery, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    analyzer.checks.nextReach =
+      subquery.kind == .scalar && analyzer.clause == .select ? analyzer.checks.reach : .nothing
+    return try analyzer.subquery(subquery, scope)
+  }
+
+  /// The arguments of a stored function are assigned to its parameters.
+  func arguments(_ given: [Expression], _ scope: Scope) throws(SQLError) -> [TypedExpression] {
+    let outer = analyzer.checks.reach
+    defer { analyzer.checks.reach = outer }
+    if outer == .functionArguments { analyzer.checks.reach = .everything }
+    return try expressions.all(given, scope)
+  }
+
+  func lax<Result>(_ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
+    let outer = exchange(&analyzer.checks.reach, with: .nothing)
+    defer { analyzer.checks.reach = outer }
+    return try analyzer.inDialect(analyzer.mysql?.subtracting(.strictComparisons), body)
+  }
+
+  /// A division by zero fails a strict assignment, and warns elsewhere in a stored program.
+  func divisor(_ value: TypedExpression) -> TypedExpression {
+    guard analyzer.mysql?.contains(.errorForDivisionByZero) == true, typing.hasExactFunctions,
+      isStrict || analyzer.isProgramExpression, value.literal.map({ MySQLValue($0, value.type).double() == 0 }) != false
     else { return value }
-    let checked = call("_divisor", [value], value.type, onlyWarns: !mode.contains(.strictComparisons))
-    return typing.call(
-      Self.checkedDivisor, [dividend, checked], value.type, .inline("(CASE WHEN ($1) IS NOT NULL THEN $2 END)"))
+    return call("_divisor", [value], value.type)
   }
 
-  private func nesting(_ value: TypedExpression) -> Int {
-    let inner = value.children.map(nesting).max() ?? 0
-    return if case .call(let call) = value, call.signature.name == Self.checkedDivisor { inner + 1 } else { inner }
+  func div(_ operands: [TypedExpression]) throws(SQLError) -> TypedExpression {
+    guard isStrict || analyzer.isProgramExpression else { return try typing.mysqlFunction("_div", operands) }
+    return try typing.mysqlFunction(
+      "_div", [operands[0], divisor(typing.converted(typing.unrounded(operands[1]), to: .numeric))])
   }
 
   /// In a program, a number can end in any white space, and an empty TEXT variable is the double 0.
   func tolerated(_ value: TypedExpression, as target: SQLType) -> TypedExpression {
-    guard analyzer.mysql?.contains(.assigns) == true, value.literal == nil else { return value }
+    guard isStrict || analyzer.mysql?.contains(.assigns) == true, value.literal == nil else { return value }
     var sql = "rtrim($1, char(9, 10, 11, 12, 13, 32))"
     if case .parameter = value, value.type.oid == SQLType.text.oid, target == .float8 || target == .bool {
       sql = "(CASE length($1) WHEN 0 THEN '0' ELSE \(sql) END)"
@@ -61,12 +103,12 @@ struct ExpressionConditions: AnalyzerPart {
     return typing.call("tolerated", [value], .text, .inline(sql))
   }
 
-  /// Warns unless the whole text is a number of this kind.
+  /// Fails or warns unless the whole text is a number of this kind.
   func numericText(_ value: TypedExpression, kind: String) throws(SQLError) -> TypedExpression {
     if let text = value.literal, (try? MySQLFunction.call("_numeric_text", [text, .text(kind)], .standard)) != nil {
       return value
     }
-    return call("_numeric_text", [try typing.resolveUnknown(value), .text(kind)], .text, onlyWarns: true)
+    return call("_numeric_text", [try typing.resolveUnknown(value), .text(kind)], .text)
   }
 
   /// Warns of a decimal constant that no integer can hold.
@@ -79,10 +121,35 @@ struct ExpressionConditions: AnalyzerPart {
       SQLError(mysql: 1916, "Got overflow when converting '\(text)' to \(target). Value truncated"))
   }
 
-  private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType, onlyWarns: Bool)
-    -> TypedExpression
-  {
-    let names = onlyWarns ? ["_only_warning", check] : [check]
-    return typing.call(names[0], names.map { .text($0) } + arguments, type, .mysqlCall)
+  private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType) -> TypedExpression {
+    analyzer.checks.hasChecks = true
+    let names = isStrict ? [check] : [Self.onlyWarning, check]
+    return typing.call(Self.check, names.map { .text($0) } + arguments, type, .mysqlCall)
+  }
+}
+
+extension TypedExpression {
+  private var check: Call? {
+    guard case .call(let call) = self else { return nil }
+    return [ExpressionConditions.check, ExpressionConditions.lateCheck].contains(call.signature.name) ? call : nil
+  }
+
+  /// Whether it has a check of `ExpressionConditions`.
+  var hasCheck: Bool { contains { $0.check != nil } }
+
+  var withoutChecks: TypedExpression {
+    guard let arguments = check?.arguments else { return mapChildren(\.withoutChecks) }
+    return arguments[arguments[0] == .text(ExpressionConditions.onlyWarning) ? 2 : 1].withoutChecks
+  }
+
+  /// Only the compute node knows which rows pass LIMIT.
+  fileprivate var withLateChecks: TypedExpression {
+    if case .aggregate = self { return self }
+    let value = mapChildren(\.withLateChecks)
+    guard var call = value.check else { return value }
+    call.signature = FunctionSignature(
+      kind: .function, name: ExpressionConditions.lateCheck, argumentTypes: call.argumentTypes, resultType: call.type,
+      isStrict: false, volatility: .volatile, implementation: .sqlite("mysql_local"))
+    return .call(call)
   }
 }

@@ -66,7 +66,8 @@ struct StoredFunctions: AnalyzerPart {
   private func arguments(_ given: [Expression], _ types: [MySQLType], _ scope: Scope) throws(SQLError)
     -> [TypedExpression]
   {
-    try zip(expressions.all(given, scope), types).map { value, type throws(SQLError) in
+    try zip(ExpressionConditions(analyzer: analyzer).arguments(given, scope), types).map {
+      value, type throws(SQLError) in
       if case .row = value { throw SQLError(mysql: 1241, "Operand should contain 1 column(s)") }
       return try typing.unrounded(typing.copied(typing.resolveUnknown(value), to: type))
     }

@@ -133,7 +133,7 @@ extension TypeResolver {
       let value = try number(a[0])
       return try computing(value.type, from: [value]) { full throws(SQLError) in try builtIn(name, full[0]) }
     case ("_double", 1): return try convertedBranch(number(a[0]), to: .float8)
-    case ("_div", 2): return try integerResult(mysqlFunction(name, a), of: "div", a)
+    case ("_div", 2): return try integerResult(ExpressionConditions(analyzer: analyzer).div(a), of: "div", a)
     case ("pi", 0): return declaring(.constant(.real(.pi), .float8), as: .double(scales: [6]))
     case ("ord", 1) where isBit(a[0]) || latin1.marked(a[0]).type == .latin1Literal:
       return try mysqlFunction("ascii", a)

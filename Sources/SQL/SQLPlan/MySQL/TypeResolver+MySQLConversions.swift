@@ -58,14 +58,14 @@ extension TypeResolver {
 
   /// In a strict write, it is an error to read a string as a number unless all of it is one.
   func numericText(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
-    let isStrict = mysql?.contains(.strictComparisons) == true
-    guard isStrict || analyzer.isProgramExpression, value.kind == .text, value.type != .json, hasExactFunctions,
-      try labelNumber(value) == nil
+    let conditions = ExpressionConditions(analyzer: analyzer)
+    let isWrite = mysql?.intersection([.strictComparisons, .assigns]) == .strictComparisons
+    guard isWrite || conditions.isStrict || analyzer.isProgramExpression, value.kind == .text, value.type != .json,
+      hasExactFunctions, try labelNumber(value) == nil
     else { return value }
     let kind = target.base == .int8 ? "INTEGER" : target == .float8 ? "DOUBLE" : "DECIMAL"
-    let conditions = ExpressionConditions(analyzer: analyzer)
     let text = conditions.tolerated(value, as: target)
-    guard isStrict else { return try conditions.numericText(text, kind: kind) }
+    guard isWrite else { return try conditions.numericText(text, kind: kind) }
     return try apply("_numeric_text", [resolveUnknown(text), .text(kind)], .text)
   }
 

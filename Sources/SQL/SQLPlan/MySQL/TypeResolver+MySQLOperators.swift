@@ -33,7 +33,7 @@ extension TypeResolver {
   }
 
   func withoutStrictComparisons<Result>(_ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
-    try analyzer.inDialect(mysql?.subtracting(.strictComparisons), body)
+    try ExpressionConditions(analyzer: analyzer).lax(body)
   }
 
   func arithmetic(_ symbol: String, _ left: TypedExpression, _ right: TypedExpression) throws(SQLError)
@@ -46,7 +46,7 @@ extension TypeResolver {
     let full = withHiddenDigits(operands)
     var pair = try (full ?? operands).map { value throws(SQLError) in try converted(value, to: type) }
     if symbol == "/" || symbol == "%" {
-      let checked = ExpressionConditions(analyzer: analyzer).divisor(pair[1], of: pair[0])
+      let checked = ExpressionConditions(analyzer: analyzer).divisor(pair[1])
       pair[1] = try divisor(checked, givesNull: symbol == "/" && type == .numeric)
     }
     let extra = symbol == "/" ? analyzer.mysqlSettings.quotientDigits : 0

@@ -338,7 +338,8 @@ struct InsertPlanner {
     if slots.contains(where: \.mayUseSequence), query.usesSequence(analyzer.rangeTable) { analyzer.needsSteps = true }
     return .query(
       try LockPlanner(analyzer: analyzer).planWithReadLocks(
-        query, locking: plain.locking.isEmpty ? select.locking : [], insertingInto: table.id).lockingOnlyRepeatableReads,
+        query, locking: plain.locking.isEmpty ? select.locking : [], insertingInto: table.id
+      ).lockingOnlyRepeatableReads,
       slots: slots)
   }
 

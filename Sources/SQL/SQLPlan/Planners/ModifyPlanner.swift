@@ -70,7 +70,7 @@ struct ModifyPlanner {
       var plan = try direct()
     else {
       var plan = try rowwise()
-      plan.replay = replay()
+      (plan.replay, plan.replayMaySucceed) = (replay(), mayFailBeyondLimit)
       return .rowwise(plan)
     }
     if shiftsKeys { plan.reinsertion = .rowwise(try rowwise()) }
@@ -130,14 +130,24 @@ struct ModifyPlanner {
     return (column, sequence.id)
   }
 
+  /// See `RowwisePlan.replayMaySucceed`. A replay fires no rules or statement triggers.
+  private var mayFailBeyondLimit: Bool {
+    limit != nil && action.values.values.contains { !$0.relations.isEmpty || $0.hasSubquery }
+      && analyzer.planner.image.attachments[table.id]?.contains {
+        $0.rule != nil || $0.trigger?.kind.contains(.row) == false
+      } != true
+  }
+
   /// See `RowwisePlan.replay`.
   private func replay() -> [RowwisePlan] {
     // In a join, MariaDB computes all values before it writes a row.
-    guard analyzer.mysql != nil, counter != nil, !givesKey, from.isEmpty || from == [.relation(target)] else {
+    guard analyzer.mysql != nil, counter != nil || mayFailBeyondLimit, !givesKey,
+      from.isEmpty || from == [.relation(target)]
+    else {
       return []
     }
     let frozenReads = analyzer.frozenReads
-    rows.postponesAllValues = true
+    (rows.postponesAllValues, rows.neededColumns) = (true, nil)
     defer { (rows.postponesAllValues, analyzer.frozenReads) = (false, frozenReads) }
     // Only a stepwise analysis continues the series of RAND(seed) from one row's query to the next.
     if action.values.values.contains(where: \.drawsFromSeries) { analyzer.needsSteps = true }
@@ -357,7 +367,8 @@ struct ModifyPlanner {
     if isOneOfSeveral, analyzer.mysql != nil, action.event == .delete, !cascadesToItself {
       try refuseReadsOfPendingNulls()
     }
-    if !isWatched, counter == nil, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines,
+    if !isWatched, counter == nil, !rows.postponesAllValues, !movesRows, !rows.reinsertsRows,
+      !analyzer.dependencies.runsRoutines,
       !rows.tracksRows, !maySkipRows, !limitsTableScan, rows.skipping == nil,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
@@ -387,7 +398,8 @@ struct ModifyPlanner {
     // With triggers, keys are checked row by row. MySQL shifts them, and cascades, in the order of the primary key.
     let isInKeyOrder =
       analyzer.mysql != nil
-      && (isWatched && rows.reinsertsRows || rows.postponesAllValues || cascadesToItself || lateLimit != nil)
+      && (isWatched && rows.reinsertsRows || rows.postponesAllValues && counter != nil || cascadesToItself
+        || lateLimit != nil)
       && orderBy.isEmpty || limitsTableScan && condition == nil && table.partitioning == nil
     var order =
       isInKeyOrder

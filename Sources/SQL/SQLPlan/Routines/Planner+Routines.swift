@@ -30,6 +30,7 @@ extension Planner {
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
     (analyzer.mysql, analyzer.isTransient) = (tree.mysqlMode, runsTransientText)
     analyzer.isProgramExpression = true
+    if case .select(let select) = tree { ExpressionConditions(analyzer: analyzer).begin(select) }
     var value: TypedExpression
     if case .update(let update) = tree, let whole = try analyzer.expressions.variable([Program.assignedName]),
       let item = update.assignments.first
@@ -55,7 +56,7 @@ extension Planner {
     guard !value.hasSubquery, !analyzer.hasAggregates, !analyzer.hasWindows, analyzer.setReturningRelations.isEmpty
     else { return nil }
     let declaredType = analyzer.mysql == nil ? nil : analyzer.typing.assignedType(of: value)
-    if analyzer.mysql != nil { value = analyzer.typing.unrounded(value) }
+    if analyzer.mysql != nil { value = SkippedOperands(analyzer: analyzer).guarded(analyzer.typing.unrounded(value)) }
     if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo {
       let hasCast = analyzer.typing.canCoerce(value.type, target, .assignment)
       value = try analyzer.typing.coerce(

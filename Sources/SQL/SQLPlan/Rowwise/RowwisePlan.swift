@@ -146,6 +146,8 @@ package struct RowwisePlan: Sendable {
   /// For an UPDATE of an AUTO_INCREMENT column: one plan that computes each row just before its write. It runs if a value of
   /// the search fails, because in MySQL the rows before the failing one still advance the counter.
   package var replay: [RowwisePlan] = []
+  /// An UPDATE with LIMIT has a replay too, because its search also computes the values of some rows beyond the limit.
+  package var replayMaySucceed = false
   /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
   package var isOneOfSeveral = false
   /// It does nothing but change the rows that it locks, so a try can be undone without a trace.

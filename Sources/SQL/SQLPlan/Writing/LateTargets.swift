@@ -121,6 +121,7 @@ extension TypedExpression {
     guard case .call(let call) = self, case let name = call.signature.name else { return false }
     return name.hasPrefix("pg_advisory_") || name.hasPrefix("pg_try_advisory_")
       || ["pg_notify", "set_config", "pg_cancel_backend", "pg_terminate_backend"].contains(name)
+      || name == ExpressionConditions.lateCheck
   }
 
   /// Whether it has such a part outside of aggregates and windows.

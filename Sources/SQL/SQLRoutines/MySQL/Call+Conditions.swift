@@ -99,7 +99,9 @@ extension Call {
     (mysql.handlers, caught, mysql.conditions, isInContext) = (
       Array(mysql.handlers[..<level]), error, all ?? [error], false
     )
-    defer { (mysql.handlers, caught, mysql.conditions) = outer }
+    let stacked = mysql.stackedConditions
+    mysql.stackedConditions = mysql.conditions
+    defer { ((mysql.handlers, caught, mysql.conditions), mysql.stackedConditions) = (outer, stacked) }
     return try run([handler.body]) ?? handler.exit.map { .leave(label: $0, continues: false) }
   }
 
@@ -145,9 +147,11 @@ extension Call {
     return try warn(error)
   }
 
-  func diagnostics(_ number: Program.SQL?, _ items: [(target: Program.Target, item: String)]) throws(SQLError) {
-    var conditions = mysql.conditions
-    if caught == nil {
+  func diagnostics(_ number: Program.SQL?, _ items: [(target: Program.Target, item: String)], isStacked: Bool)
+    throws(SQLError)
+  {
+    var conditions = isStacked && caught != nil ? mysql.stackedConditions : mysql.conditions
+    if caught == nil || conditions.isEmpty {
       conditions += try ask(mysql.isTopLevel ? .conditions : .valueWarnings(clears: false)).conditions
     }
     guard let number else {

@@ -24,6 +24,8 @@ struct MySQLState {
   var isWarned = false
   /// For GET DIAGNOSTICS: those that the session does not list.
   var conditions: [SQLError] = []
+  /// Those that have started the running handler.
+  var stackedConditions: [SQLError] = []
   /// By slot: the fields of row variables, and the one column of a variable with TYPE OF.
   var columns: [Int: [DeclaredColumn]] = [:]
   var group: Group?
@@ -32,6 +34,14 @@ struct MySQLState {
   /// Parses a client's block in another mode.
   var parse: ((MySQLMode) throws(SQLError) -> Program)?
   var cursors: [Int: (answer: RoutineAnswer, next: Int)] = [:]
+}
+
+extension Statement {
+  /// Such a statement clears the conditions, also within a handler.
+  fileprivate var namesTable: Bool {
+    guard case .select(let select) = self, case .select(let core) = select.body else { return true }
+    return !core.from.isEmpty
+  }
 }
 
 // The statements of MySQL's stored programs.
@@ -139,7 +149,7 @@ extension Call {
     case .describe(let slot, let sql): try describe(slot, by: sql)
     case .close(let slot): guard mysql.cursors.removeValue(forKey: slot) != nil else { throw Self.closedCursor }
     case .signal(let state, let isAgain, let items): return try signal(state, isAgain: isAgain, items)
-    case .diagnostics(let number, let items): try diagnostics(number, items)
+    case .diagnostics(let number, let isStacked, let items): try diagnostics(number, items, isStacked: isStacked)
     }
     return nil
   }
@@ -163,6 +173,7 @@ extension Call {
   private func declaredValue(_ sql: Program.SQL) throws(SQLError) -> (Value, MySQLType?) {
     var declared: MySQLType?
     let value = try value(sql) { declared = $0 }
+    if caught != nil, try plan(sql, as: nil).expression == nil { mysql.conditions = [] }
     return (value, declared)
   }
 
@@ -218,9 +229,10 @@ extension Call {
       throw SQLError(mysql: 1312, "PROCEDURE \(routine.function.name) can't return a result set in the given context")
     }
     if !mysql.isTopLevel, routine.program.words.contains("diagnostics") { try ask(.valueWarnings(clears: true)) }
-    let answer = try run(.query(sql), keeping: targets == nil ? 0 : 1)
-    rowCount = answer.count
-    if caught == nil { mysql.conditions = [] }
+    let isDo = targets?.isEmpty == true
+    let answer = try run(.query(sql), keeping: targets == nil ? 0 : 1, purpose: isDo ? .expression : .statement)
+    rowCount = isDo ? 0 : answer.count
+    if caught == nil || sql.tree.namesTable { mysql.conditions = [] }
     if let id = answer.insertID, !mysql.isTopLevel { interpreter.nestedInsertID = id }
     guard let targets = targets.map(spread), !targets.isEmpty else { return nil }
     guard answer.columns?.count == targets.count else {

@@ -167,7 +167,9 @@ final class RowLocking: Sendable {
 
   /// The rows that have the key or a unique value of one of these new rows.
   /// As in InnoDB, a row with the same primary key is locked against all changes.
-  func rows(inTheWayOf inserts: [UInt8], _ strength: RowLockStrength, on connection: TabletConnection) throws(EngineFailure) -> [Row] {
+  func rows(inTheWayOf inserts: [UInt8], _ strength: RowLockStrength, on connection: TabletConnection)
+    throws(EngineFailure) -> [Row]
+  {
     var proposed: [[StoredValue]] = []
     do throws(ChangeReader.Failure) {
       try Self.read(inserts) { _, bytes, row, _ in

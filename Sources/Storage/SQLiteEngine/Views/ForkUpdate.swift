@@ -27,7 +27,9 @@ struct ForkUpdate: Sendable {
   func run(on connection: TabletConnection) throws(EngineFailure) {
     try connection.inTransaction { () throws(EngineFailure) in
       connection.definitions = definitions
-      if dropsConstraints { try connection.dropConstraints(except: keepsIdentity ? connection.identifyingIndex() : nil) }
+      if dropsConstraints {
+        try connection.dropConstraints(except: keepsIdentity ? connection.identifyingIndex() : nil)
+      }
       let applier = try ChangeApplier(connection, allowsAddedColumns: true)
       var kept = overtaken
       for step in steps {

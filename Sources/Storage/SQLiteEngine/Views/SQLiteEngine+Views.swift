@@ -156,7 +156,8 @@ extension SQLiteEngine {
       let later = try await changedAfterSnapshot(history(of: tablet), transaction)
     else { return }
     let changes = view.own[start..<view.own.mark]
-    let (rows, hasUniqueIndexes) = try await withLocking(of: tablet, changeBytes: changes.count) { (connection) throws(EngineFailure) in
+    let (rows, hasUniqueIndexes) = try await withLocking(of: tablet, changeBytes: changes.count) {
+      (connection) throws(EngineFailure) in
       var names: Set<Int> = []
       for piece in try changes.pieces() {
         names.formUnion(try connection.locks(of: piece).rows.lazy.filter(later.conflicts).map(\.name))

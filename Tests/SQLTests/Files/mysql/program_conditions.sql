@@ -1,5 +1,4 @@
 -- Modes, warnings and failed writes in stored programs.
--- unpartitioned: with partitions, UPDATE … LIMIT 1 also fails for a later row, so `raising(1)` is not refused
 CREATE TABLE counter (id int PRIMARY KEY, n tinyint, mark char(1));
 --> OK
 
