@@ -203,7 +203,9 @@ final class QueryPlanner {
     if parts.identifiesRows(rangeTable) {
       return [try distributed(by: plain.subtracting([.splitAggregates, .mergeSubqueries])).plan]
     }
-    let best = try distributed(by: isHashed ? rules.subtracting([.colocateJoins]) : isPushedDown ? plain : rules)
+    // A fallback seldom runs, so it is not worth a search for aggregates to split.
+    let best = try distributed(
+      by: isFallback ? plain.subtracting([.splitAggregates]) : isHashed ? rules.subtracting([.colocateJoins]) : rules)
     return best.isPlain ? [best.plan] : [best.plan, try distributed(by: plain.subtracting([.lookUpRows])).plan]
   }
 
