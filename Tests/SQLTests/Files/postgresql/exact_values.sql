@@ -148,6 +148,14 @@ SELECT '&nbsp;'::xml;
 -- The declaration of XML is stored as written, and printed without its defaults.
 SELECT x, x::varchar AS kept, ARRAY[x], to_json(x), concat(x) FROM (VALUES (E'<?xml version="1.0" encoding="UTF-8"?>\n<a/>'::xml),
   ('<?xml version = ''1.1'' ?><a/>'), ('<?xml version="1.0" standalone="no"?>b'), ('<?xml-stylesheet a?>')) AS v (x);
+--> [x type 142 | kept varchar | array type 143 | to_json json | concat text]
+--> <?xml version="1.0" standalone="no"?>b | <?xml version="1.0" standalone="no"?>b | {"<?xml version=\"1.0\" standalone=\"no\"?>b"} | "\"<?xml version=\\\"1.0\\\" standalone=\\\"no\\\"?>b\"" | <?xml version="1.0" standalone="no"?>b
+--> <?xml version="1.1"?><a/> | <?xml version = '1.1' ?><a/> | {"<?xml version=\"1.1\"?><a/>"} | "\"<?xml version=\\\"1.1\\\"?><a/>\"" | <?xml version="1.1"?><a/>
+--> <?xml-stylesheet a?> | <?xml-stylesheet a?> | {"<?xml-stylesheet a?>"} | "\"<?xml-stylesheet a?>\"" | <?xml-stylesheet a?>
+--> <a/> | "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<a/>" | {<a/>} | "\"<a/>\"" | <a/>
 SELECT '<?xml encoding="UTF-8"?><a/>'::xml;
+--> ERROR 2200N: invalid XML content: invalid XML declaration
 SELECT '<?xml version="1.0" standalone="maybe"?><a/>'::xml;
+--> ERROR 2200N: invalid XML content: invalid XML declaration
 SELECT ' <?xml version="1.0"?><a/>'::xml;
+--> ERROR 2200N: invalid XML content

@@ -288,14 +288,27 @@ SELECT * FROM stock;
 --> [id int4 | region text]
 -- No row moves out of a referenced partition that has partitions itself.
 CREATE TABLE berth (n int PRIMARY KEY) PARTITION BY RANGE (n);
+--> CREATE TABLE
 CREATE TABLE berth_low PARTITION OF berth FOR VALUES FROM (0) TO (10) PARTITION BY RANGE (n);
+--> CREATE TABLE
 CREATE TABLE berth_lowest PARTITION OF berth_low DEFAULT;
+--> CREATE TABLE
 CREATE TABLE berth_high PARTITION OF berth DEFAULT;
+--> CREATE TABLE
 CREATE TABLE barge (n int REFERENCES berth_low ON UPDATE CASCADE ON DELETE CASCADE);
+--> CREATE TABLE
 INSERT INTO berth VALUES (1), (20);
+--> INSERT 0 2
 INSERT INTO barge VALUES (1);
+--> INSERT 0 1
 UPDATE berth SET n = 11 WHERE n = 1;
+--> ERROR 0A000: cannot move tuple across partitions when a non-root ancestor of the source partition is directly referenced in a foreign
 UPDATE berth SET n = n % 10 + 2;
+--> UPDATE 2
 SELECT * FROM barge;
+--> [n int4]
+--> 3
 DELETE FROM berth;
+--> DELETE 2
 SELECT * FROM barge;
+--> [n int4]
