@@ -603,8 +603,8 @@ let package = Package(
         target(
           "Backup",
           [
-            "BinaryCoding", "CZstd", "EventLoop", "Metadata", "OperationsWire", "ProtocolStorage", "RPC", "SQLTypes",
-            "StorageWire", protobuf,
+            "BinaryCoding", "COpenSSL", "CZstd", "EventLoop", "Metadata", "OperationsWire", "ProtocolStorage", "RPC",
+            "SQLTypes", "StorageWire", protobuf,
           ], optimizedForSize),
         target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
         target("ProtocolOperations", [protobuf], unoptimized),

@@ -129,6 +129,26 @@ groups:
           summary: Damage has cost the log of {{ $labels.node }} {{ $value | humanize }} entries that nobody brings again
           action: Start the members that are down; they have them. Else restore the group from a backup.
 
+  - name: kunlog-backups
+    rules:
+      - alert: KunlogBackupOld
+        expr: min by (job, namespace) (kunlog_storage_backup_age_seconds) > 26 * 3600
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: The cluster has no backup from the last 26 hours
+          action: Run kunlog backup create, and read the log of the job that should run it.
+      - alert: KunlogArchiveStopped
+        # The second condition leaves out clusters that take only base backups.
+        expr: >-
+          min by (job, namespace) (kunlog_storage_backup_archive_age_seconds) > 1800
+          and min by (job, namespace) (kunlog_storage_backup_age_seconds)
+          - min by (job, namespace) (kunlog_storage_backup_archive_age_seconds) > 600
+        labels: {severity: page}
+        annotations:
+          summary: The logs were last archived {{ $value | humanizeDuration }} ago
+          action: Start kunlog backup archive. After an hour, the shards may discard entries that it has not stored.
+
   - name: kunlog-disks
     rules:
       - alert: KunlogDiskFillsUp

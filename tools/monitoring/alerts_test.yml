@@ -669,3 +669,39 @@ tests:
         exp_samples:
           - labels: '{alertname="KunlogReplicasDiffer"}'
             value: 1
+
+  - name: KunlogBackupOld
+    interval: 1m
+    input_series:
+      - series: 'kunlog_storage_backup_age_seconds{node="storage-1a"}'
+        values: '93000+60x80'
+      - series: 'kunlog_storage_backup_archive_age_seconds{node="storage-1a"}'
+        values: '92990+60x80'
+      - series: 'kunlog_storage_backup_age_seconds{node="storage-1b"}'
+        values: '200000+60x80'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples:
+          - labels: '{alertname="KunlogBackupOld"}'
+            value: 1
+
+  - name: KunlogArchiveStopped
+    interval: 1m
+    input_series:
+      - series: 'kunlog_storage_backup_age_seconds{node="storage-1a"}'
+        values: '9000+60x10'
+      - series: 'kunlog_storage_backup_archive_age_seconds{node="storage-1a"}'
+        values: '1600+60x10'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - labels: '{alertname="KunlogArchiveStopped"}'
+            value: 1

@@ -12,6 +12,8 @@ package typealias LogEntries = Kunlog_Storage_V1_LogEntries
 /// - `<SHA-256>.zst`: a piece of a snapshot or a log. Backups share equal pieces.
 /// - `<backup>-<time>.step`: a line with the format, one with the SHA-256 of the rest, and a `BackupStep` as JSON. It is
 ///   written after its pieces, so a backup that was cut off does not exist.
+///
+/// With a `BackupKey`, both kinds are encrypted, and named `<masked SHA-256>.enc` and `<backup>-<time>.<fingerprint>.step`.
 package final class Repository: Sendable {
   /// A backup, by the times of its steps, ascending.
   package struct Backup: Sendable {
@@ -23,13 +25,16 @@ package final class Repository: Sendable {
   package static let format = 1
   private static let firstLine = "kunlog backup \(format)"
   private let store: any BackupStore
+  private let key: BackupKey?
   /// How many pieces of one shard are read or written at once.
   let jobs: Int
   /// Files that need not be written again.
   private let present = Mutex(Set<String>())
   private let written = Atomic(0)
 
-  package init(_ store: any BackupStore, jobs: Int = 1) { (self.store, self.jobs) = (store, jobs) }
+  package init(_ store: any BackupStore, key: BackupKey? = nil, jobs: Int = 1) {
+    (self.store, self.key, self.jobs) = (store, key, jobs)
+  }
 
   /// What this process has added to the store.
   package var writtenBytes: Int { written.load(ordering: .relaxed) }
@@ -37,7 +42,7 @@ package final class Repository: Sendable {
   /// From now on, pieces of this step that the store has are not written again. Other files may be the remains of a
   /// transfer that was cut off.
   package func reuse(_ step: BackupStep) throws {
-    let names = Set(step.pieces.map(Self.name)).intersection(try store.names())
+    let names = Set(step.pieces.map(fileName)).intersection(try store.names())
     present.withLock { $0 = names }
   }
 
@@ -45,18 +50,18 @@ package final class Repository: Sendable {
 
   package func put(_ bytes: [UInt8]) throws -> BackupStep.Piece {
     let piece = BackupStep.Piece.with { ($0.sha256, $0.sizeBytes) = (Self.digest(bytes), UInt64(bytes.count)) }
-    guard !present.withLock({ $0.contains(Self.name(piece)) }) else { return piece }
+    guard !present.withLock({ $0.contains(fileName(piece)) }) else { return piece }
     let packed = try Self.zstd(ZSTD_compressBound(bytes.count)) { ZSTD_compress($0, $1, bytes, bytes.count, 1) }
-    try store.put(Self.name(piece), packed)
+    try write(fileName(piece), packed)
     written.add(packed.count, ordering: .relaxed)
     return piece
   }
 
   package func get(_ piece: BackupStep.Piece) throws -> [UInt8] {
-    let packed = try file(Self.name(piece))
+    let packed = try file(fileName(piece))
     guard let bytes = try? Self.zstd(Int(piece.sizeBytes), { ZSTD_decompress($0, $1, packed, packed.count) }),
       Self.digest(bytes) == piece.sha256
-    else { throw Self.damaged(Self.name(piece)) }
+    else { throw Self.damaged(fileName(piece)) }
     return bytes
   }
 
@@ -81,12 +86,17 @@ package final class Repository: Sendable {
 
   // MARK: Steps
 
-  /// Oldest first, by their positions in the logs: a wrong clock may have named one.
+  /// Oldest first, by their positions in the logs: a wrong clock may have named one. Fails if one needs another key.
   package func backups() throws -> [Backup] {
     var times: [Int64: [Int64]] = [:]
+    let fingerprint = key?.fingerprint
     for name in try store.names() where name.hasSuffix(".step") {
-      let numbers = name.dropLast(5).split(separator: "-").compactMap { Int64($0) }
-      if numbers.count == 2 { times[numbers[0], default: []].append(numbers[1]) }
+      let parts = name.dropLast(5).split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
+      let numbers = parts[0].split(separator: "-").compactMap { Int64($0) }
+      let needed = parts.dropFirst().first.map(String.init)
+      guard numbers.count == 2, needed?.allSatisfy(\.isHexDigit) != false else { continue }
+      guard needed == fingerprint else { throw Self.wrongKey(needed: needed, given: fingerprint) }
+      times[numbers[0], default: []].append(numbers[1])
     }
     let all = times.map { Backup(first: $0, times: $1.sorted()) }.sorted { $0.first < $1.first }
     guard all.count > 1 else { return all }
@@ -106,11 +116,11 @@ package final class Repository: Sendable {
 
   package func put(_ step: BackupStep) throws {
     let json: [UInt8] = try step.jsonUTF8Bytes()
-    try store.put(Self.name(step.backup, step.time), Array("\(Self.firstLine)\n\(Self.digest(json))\n".utf8) + json)
+    try write(fileName(step.backup, step.time), Array("\(Self.firstLine)\n\(Self.digest(json))\n".utf8) + json)
   }
 
   package func step(of backup: Backup, at time: Int64) throws -> BackupStep {
-    let name = Self.name(backup.first, time)
+    let name = fileName(backup.first, time)
     let lines = try file(name).split(separator: 10, maxSplits: 2).map { String(decoding: $0, as: UTF8.self) }
     guard lines.count == 3, lines[1] == Self.digest(Array(lines[2].utf8)) else { throw Self.damaged(name) }
     guard lines[0] == Self.firstLine else {
@@ -137,7 +147,7 @@ package final class Repository: Sendable {
       var intact: [Int64: BackupStep] = [:]
       for time in backup.times {
         guard let step = try? step(of: backup, at: time), step.previous == 0 || intact[step.previous] != nil,
-          step.pieces.allSatisfy({ names.contains(Self.name($0)) })
+          step.pieces.allSatisfy({ names.contains(fileName($0)) })
         else { continue }
         intact[time] = step
       }
@@ -158,22 +168,51 @@ package final class Repository: Sendable {
     for backup in all.suffix(count) {
       for time in backup.times { unused.subtract(try step(of: backup, at: time).pieces) }
     }
-    for backup in old { for time in backup.times.reversed() { try store.delete(Self.name(backup.first, time)) } }
-    for name in Set(unused.map(Self.name)).intersection(try store.names()) { try store.delete(name) }
+    for backup in old { for time in backup.times.reversed() { try store.delete(fileName(backup.first, time)) } }
+    for name in Set(unused.map(fileName)).intersection(try store.names()) { try store.delete(name) }
     return old.count
   }
 
+  private func write(_ name: String, _ bytes: [UInt8]) throws {
+    try store.put(name, key?.encrypt(bytes, name: name) ?? bytes)
+  }
+
   private func file(_ name: String) throws -> [UInt8] {
-    do { return try store.get(name) } catch {
+    let bytes: [UInt8]
+    do { bytes = try store.get(name) } catch {
       throw BackupError("\(name) is missing or cannot be read (\(error)). \(Self.advice)")
+    }
+    guard let key else { return bytes }
+    guard let plain = key.decrypt(bytes, name: name) else {
+      throw BackupError("\(name) is damaged or was changed: it fails authentication. \(Self.advice)")
+    }
+    return plain
+  }
+
+  private func fileName(_ piece: BackupStep.Piece) -> String {
+    key.map { $0.mask(piece.sha256) + ".enc" } ?? piece.sha256 + ".zst"
+  }
+
+  private func fileName(_ backup: Int64, _ time: Int64) -> String {
+    "\(backup)-\(time)\(key.map { "." + $0.fingerprint } ?? "").step"
+  }
+
+  private static func wrongKey(needed: String?, given: String?) -> BackupError {
+    switch (needed, given) {
+    case (nil, _):
+      BackupError(
+        "That place has backups that are not encrypted. Omit --key-file to use them; encrypted ones need a new place.")
+    case (_, nil): BackupError("The backups in that place are encrypted. Pass their key with --key-file.")
+    case (let needed?, let given?):
+      BackupError(
+        "Wrong key: the backups in that place are encrypted with another key (fingerprint \(needed), not \(given)). "
+          + "Pass that key with --key-file; a new key needs a new place.")
     }
   }
 
   private static let advice =
     "Bring it back from a copy, or use another backup; 'kunlog backup create --full' makes a whole one."
   private static func damaged(_ name: String) -> BackupError { BackupError("\(name) is damaged. \(advice)") }
-  private static func name(_ piece: BackupStep.Piece) -> String { piece.sha256 + ".zst" }
-  private static func name(_ backup: Int64, _ time: Int64) -> String { "\(backup)-\(time).step" }
 
   private static func digest(_ bytes: [UInt8]) -> String {
     var digest = [UInt8](repeating: 0, count: 32)

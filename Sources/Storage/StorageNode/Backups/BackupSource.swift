@@ -20,6 +20,7 @@ final class BackupSource {
   private var holds: [Int64: (after: UInt64, until: Int64, record: UInt64?)] = [:]
   /// Has a line for each hold, so that a node that starts again does not trim its log.
   private var holdsPath: String { service.configuration.dataDirectory + "/backup-holds" }
+  private var timesPath: String { service.configuration.dataDirectory + "/backup-times" }
   private var isSending = false
   private var scratch: String { service.configuration.dataDirectory + "/backup" }
 
@@ -37,6 +38,7 @@ final class BackupSource {
       let record = line.split(separator: "=").last.flatMap { UInt64($0) }
       if numbers.count == 3 { holds[numbers[0]] = (UInt64(clamping: numbers[1]), numbers[2], record) }
     }
+    service.backupTimes = BackupTimes(text: (try? FileSystem.readText(timesPath)) ?? "")
     try? FileSystem.remove(scratch)
   }
 
@@ -45,6 +47,7 @@ final class BackupSource {
       try service.check(request.clusterID, request.shardID)
       let record = request.archivedMetadataIndex
       keep(after: request.after, for: request.backup, record: record > 0 ? record : nil)
+      if record > 0 { confirm(request.backup) }
       return .with {
         $0.isLeader = service.machine.isLeader
         $0.timeMicroseconds = Loop.wallClockMicroseconds()
@@ -73,8 +76,17 @@ final class BackupSource {
     let lines = holds.sorted { $0.key < $1.key }.map {
       "\($0.key) \($0.value.after) \($0.value.until + ProcessClock.state.offset)\($0.value.record.map { " record=\($0)" } ?? "")\n"
     }
-    // Without the file, the holds last as long as the process.
-    service.machine.encoder.post { [holdsPath] in try? FileSystem.atomicReplace(holdsPath, Array(lines.joined().utf8)) }
+    save(lines.joined(), to: holdsPath)
+  }
+
+  private func confirm(_ backup: Int64) {
+    service.backupTimes.confirm(backup, now: Loop.wallClockMicroseconds())
+    save(service.backupTimes.text, to: timesPath)
+  }
+
+  /// If the file cannot be written, the values last as long as the process.
+  private func save(_ text: String, to path: String) {
+    service.machine.encoder.post { try? FileSystem.atomicReplace(path, Array(text.utf8)) }
   }
 
   private func catchUp(_ request: BackupMethods.Request) async throws(RPCError) {

@@ -105,6 +105,7 @@ extension StorageService {
         "kunlog_storage_disk_free_bytes", "Free space for this node on the file system of its data.", space.freeBytes)
       set.gauge("kunlog_storage_disk_total_bytes", "Size of the file system of this node's data.", space.totalBytes)
     }
+    backupTimes.collect(into: &set, now: Loop.wallClockMicroseconds())
     return set
   }
 }

@@ -39,6 +39,7 @@ final class StorageService {
   private(set) var streams: StreamSource!
   /// Set by `BackupSource`.
   var archivedMetadataIndexes: () -> [Int64: UInt64] = { [:] }
+  var backupTimes = BackupTimes()
   var requestsAtWork = 0
   /// While the node drains: which new requests must wait, and how many do.
   var holds = Holding.nothing

@@ -37,6 +37,9 @@ struct RepositoryOptions: ParsableArguments {
       How many chunks of a shard's backup are transferred in parallel. Raise it if the backup storage is far away.
       """)
   var jobs = 3
+  @Option(
+    name: .long, help: "A file with the key that encrypts the backups. To make one: openssl rand -hex 32 > FILE")
+  var keyFile: String?
 
   private var commands: [String: String] {
     ["put": putCommand, "get": getCommand, "list": listCommand, "delete": deleteCommand].compactMapValues { $0 }
@@ -53,7 +56,9 @@ struct RepositoryOptions: ParsableArguments {
     }
   }
 
-  func open() -> Repository { Repository(folder.map(FolderStore.init) ?? CommandStore(commands), jobs: jobs) }
+  func open() throws -> Repository {
+    Repository(folder.map(FolderStore.init) ?? CommandStore(commands), key: try keyFile.map(BackupKey.init), jobs: jobs)
+  }
 }
 
 /// Lets commands that need no cluster take the same `--data` as those that do.
@@ -106,7 +111,7 @@ struct BackupCreate: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let repository = place.open()
+    let repository = try place.open()
     let writer = try await BackupWriter(cluster, repository)
     defer { writer.close() }
     let previous = try repository.backups().last
@@ -146,7 +151,7 @@ struct BackupArchive: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let repository = place.open()
+    let repository = try place.open()
     let writer = try await BackupWriter(cluster, repository)
     defer { writer.close() }
     while true {
@@ -172,7 +177,7 @@ struct BackupVerify: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let repository = place.open()
+    let repository = try place.open()
     var good: Set<BackupStep.Piece> = []
     var isWhole = true
     for backup in try repository.requireBackups() {

@@ -35,7 +35,7 @@ struct BackupList: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let repository = place.open()
+    let repository = try place.open()
     let listed = try quick ? ends(repository) : ranges(repository)
     var table = TextTable(header: ["from", "until", "indexes", "shards", "size"])
     for row in listed {

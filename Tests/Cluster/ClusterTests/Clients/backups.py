@@ -5,8 +5,10 @@ import datetime
 import json
 import os
 import pathlib
+import re
 import shutil
 import sys
+import urllib.request
 
 from operating import TOTAL, Writers, allow_end, connect, eventually, is_transient, run, wait_for_status
 
@@ -126,6 +128,38 @@ def commands():
         assert copy.execute("select max(id) from later").fetchone()[0] == 7
 
 
+def backup_age():
+    processes = json.loads(pathlib.Path(data, "cluster.json").read_text())["processes"]
+    metrics_port = next(process["metrics_port"] for process in processes if process["name"] == "storage-1-1")
+    with urllib.request.urlopen(f"http://127.0.0.1:{metrics_port}/metrics") as answer:
+        return float(re.search(r"^kunlog_storage_backup_age_seconds\S* (\S+)", answer.read().decode(), re.MULTILINE)[1])
+
+
+def encryption():
+    place, key = pathlib.Path(data, "encrypted"), pathlib.Path(data, "backup.key")
+    key.write_text(os.urandom(32).hex())
+    options = ("--folder", place, "--key-file", key)
+    db.execute("create table salaries (note text); insert into salaries values ('in the snapshot')")
+    run(kunlog, "backup", "create", *options, *CLUSTER)
+    db.execute("insert into salaries values ('in the archive')")
+    moment = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+    db.execute("delete from salaries")
+    run(kunlog, "backup", "archive", *options, *CLUSTER)
+    for file in place.iterdir():
+        content = file.read_bytes()
+        assert content.startswith(b"kunlog encrypted") and not re.search(b"salaries|in the |sha256", content), file
+    with restored(*options, "--time", moment) as copy:
+        assert copy.execute("select * from salaries order by 1").fetchall() == [("in the archive",), ("in the snapshot",)]
+    restore = (kunlog, "backup", "restore", *options, "--into", f"{data}/none")
+    file = max(place.iterdir(), key=os.path.getsize)
+    whole = file.read_bytes()
+    file.write_bytes(whole[:200] + bytes([whole[200] ^ 4]) + whole[201:])
+    run(*restore, status=1, says=f"{file.name} is damaged or was changed")
+    key.write_text(os.urandom(32).hex())
+    run(*restore, status=1, says="Wrong key")
+    run(kunlog, "backup", "create", "--folder", place, *CLUSTER, status=1, says="Pass their key")
+
+
 def lost_quorum():
     count = db.execute("select count(*) from ledger").fetchone()
     run(kunlog, "storage", "recover", "--data", f"{data}/storage-1-1", "--yes", status=1, says="in use")
@@ -146,5 +180,7 @@ def lost_quorum():
 
 
 db = connect(port)
-for part in (mistake, damage, commands, lost_quorum):
+assert backup_age() == float("inf")
+for part in (mistake, damage, commands, encryption, lost_quorum):
     part()
+assert backup_age() < float("inf"), "the node forgot the backup when it restarted"

@@ -1,0 +1,29 @@
+import Metrics
+
+/// When this shard was last backed up, in microseconds since 1970; 0 if this replica knows of no backup.
+struct BackupTimes {
+  private var base: Int64 = 0
+  private var archive: Int64 = 0
+
+  init(text: String = "") {
+    let numbers = text.split(whereSeparator: \.isWhitespace).compactMap { Int64($0) }
+    if numbers.count == 2 { (base, archive) = (numbers[0], numbers[1]) }
+  }
+
+  var text: String { "\(base) \(archive)\n" }
+
+  /// Notes that a step of this backup is stored. An older backup gets its last step after the next one is complete.
+  mutating func confirm(_ backup: Int64, now: Int64) {
+    base = max(min(backup, now), base > now ? 0 : base)
+    archive = now
+  }
+
+  func collect(into set: inout MetricSet, now: Int64) {
+    // A time in the future comes from a wrong clock, and must not count as recent.
+    func age(_ time: Int64) -> Double { time > 0 ? Double(abs(now - time) / 1_000_000) : .infinity }
+    set.gauge("kunlog_storage_backup_age_seconds", "Age of the newest base backup; +Inf without one.", age(base))
+    set.gauge(
+      "kunlog_storage_backup_archive_age_seconds", "Time since the log was last archived; +Inf if it never was.",
+      age(archive))
+  }
+}
