@@ -14,7 +14,7 @@ package struct Bootstrap {
   var roleVerifier: String
 
   package static let role = "abc"
-  package static let password = "abc"
+  package nonisolated static let password = "abc"
 
   package init(layout: ClusterLayout, client: MetadataClient, role: String, roleVerifier: String) {
     self.layout = layout

@@ -40,7 +40,8 @@ package struct ClusterDirectory: Sendable {
   func pidFile(_ name: String) -> String { path + "/run/\(name).pid" }
   /// The last known meta nodes, if they differ from the layout.
   package var metaEndpointsFile: String { path + "/meta-nodes" }
-  /// Exists once every process has been ready since the supervisor's start.
+  /// Exists once every process has been ready since the supervisor's start. In a quick start, it says where the
+  /// password comes from.
   package var readyFile: String { path + "/run/ready" }
   /// Exists once every process has been ready for the first time: a node without data has lost it since.
   package var begunFile: String { path + "/begun" }
@@ -149,14 +150,27 @@ package struct ClusterDirectory: Sendable {
   /// The process id in a pid file, if that process is alive and belongs to Kunlog.
   package func runningProcess(_ name: String) -> Int32? {
     guard let data = FileManager.default.contents(atPath: pidFile(name)),
-      let pid = Int32(String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)), pid > 1,
+      let pid = Int32(String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)), pid > 0,
       kill(pid, 0) == 0,
+      // A restarted container uses the same ids again, also for this process and its threads.
+      !FileSystem.exists("/proc/self/task/\(pid)"),
       let commandLine = FileManager.default.contents(atPath: "/proc/\(pid)/cmdline")
     else { return nil }
     let words = commandLine.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
     // A pid may have been reused by another program, but only ours have the data directory on their command line.
     return words.dropFirst().starts(with: ["machine", "run"])
-      || words.contains { $0 == path || $0.hasPrefix(path + "/") } ? pid : nil
+      || words.contains { $0 == path || $0.hasPrefix(path + "/") } || name == "supervisor" && hasLockOpen(pid) ? pid : nil
+  }
+
+  /// Recognizes a supervisor that was started with a relative `--data`, or with none.
+  private func hasLockOpen(_ pid: Int32) -> Bool {
+    var (lock, file) = (stat(), stat())
+    guard stat(path + "/LOCK", &lock) == 0,
+      let descriptors = try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(pid)/fd")
+    else { return false }
+    return descriptors.contains {
+      stat("/proc/\(pid)/fd/\($0)", &file) == 0 && file.st_dev == lock.st_dev && file.st_ino == lock.st_ino
+    }
   }
 
   package func writePID(_ pid: Int32, name: String) throws {

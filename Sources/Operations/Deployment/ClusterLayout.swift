@@ -63,6 +63,8 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
   package var computeLoops: Int?
   /// For the storage nodes of a quick start; nil: the default.
   package var failoverTimeoutMilliseconds: UInt64?
+  /// Whether a quick start was last started with `--remote-clients`.
+  package var acceptsRemoteClients: Bool?
   /// These come from a description: where supervisors listen, the classes of shards by their numbers, and the highest
   /// number that a node has had.
   package var name: String?
@@ -77,6 +79,7 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
     case maxConnections = "max_connections"
     case computeLoops = "compute_loops"
     case failoverTimeoutMilliseconds = "failover_timeout_ms"
+    case acceptsRemoteClients = "accepts_remote_clients"
     case clusterID = "cluster_id"
   }
 
@@ -111,6 +114,8 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
     return ClusterLayout(format: currentFormat, clusterID: clusterID, processes: processes)
   }
 
+  /// Where compute nodes listen for SQL clients; nil: on their own addresses.
+  package var clientHost: String? { acceptsRemoteClients == true ? "0.0.0.0" : nil }
   package var nodePort: Int { processes.first?.port ?? 0 }
   package var postgresPort: Int { processes.compactMap(\.postgresPort).first ?? 0 }
   package var metricsPort: Int? { processes.compactMap(\.metricsPort).first }

@@ -33,8 +33,9 @@ package struct NodeCommandLine {
       if let timeout = layout.failoverTimeoutMilliseconds { line += ["--failover-timeout-ms", "\(timeout)"] }
     case "compute":
       line += ["--data", directory.dataDirectory(process.name)] + metadata
-      line += ["--postgres", "\(process.host):\(process.postgresPort ?? 0)"]
-      if let port = process.mysqlPort { line += ["--mysql", "\(process.host):\(port)"] }
+      let host = layout.clientHost ?? process.host
+      line += ["--postgres", "\(host):\(process.postgresPort ?? 0)"]
+      if let port = process.mysqlPort { line += ["--mysql", "\(host):\(port)"] }
       if let maximum = layout.maxConnections { line += ["--max-connections", "\(maximum)"] }
       if process.machine == nil { line += ["--loops", "\(layout.computeLoops ?? Self.quickstartLoops)"] }
     default:

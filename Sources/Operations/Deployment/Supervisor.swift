@@ -40,8 +40,9 @@ package final class Supervisor {
     children = layout.processes.filter { $0.machine == machine }.map { Child(layout: $0) }
   }
 
-  package func startAll() throws {
-    for index in children.indices { try start(index) }
+  /// Starts the processes that were not started before.
+  package func startAll(exceptRole role: String? = nil) throws {
+    for index in children.indices where children[index].started == nil && children[index].layout.role != role { try start(index) }
   }
 
   /// Starts and ends processes as a new layout says. Changed options count from a process's next start.

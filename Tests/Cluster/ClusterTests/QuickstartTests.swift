@@ -94,6 +94,21 @@ extension SecondLane {
       #expect(try cluster.query("SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM b)") == "200|200")
     }
 
+    @Test("A given password replaces the default, and stays at the next start")
+    func password() throws {
+      let cluster = try Cluster()
+      let start = ["quickstart", "--data", cluster.data, "--detach"]
+      try cluster.stop()
+      #expect(try cluster.refused("quickstart", "--password-file", "/dev/null").contains("must contain a password"))
+      let greeting = try Program.run(Program.kunlog, start, environment: ["KUNLOG_PASSWORD": "open sesame"]).output
+      #expect(greeting.contains("# with your password"))
+      try cluster.stop()
+      try cluster.start()
+      #expect(try cluster.psql("SELECT 1").errors.contains("password authentication failed"))
+      let address = "postgresql://abc:open%20sesame@127.0.0.1:\(cluster.ports.postgres)/postgres"
+      #expect(try Program.run("/usr/bin/psql", ["-XAtc", "SELECT 1", address]).output == "1\n")
+    }
+
     @Test("A compute node that starts with an empty directory serves the whole catalog")
     func emptyCompute() throws {
       let cluster = try Cluster()

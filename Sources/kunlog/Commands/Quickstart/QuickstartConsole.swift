@@ -21,9 +21,10 @@ struct QuickstartConsole {
     return logsIn ? address + ((try? FileSystem.readText(tokenFile)).map { "#token=" + $0 } ?? "") : address
   }
 
+  /// - Parameter remoteHost: where to listen with HTTPS; nil: HTTP on loopback.
   /// - Parameter port: nil: the usual one, or any if that is taken. 0: no console.
   @LoopActor
-  func start(_ client: MetadataClient, port: Int?) async throws -> ConsoleServer? {
+  func start(_ client: MetadataClient, remoteHost: String?, port: Int?) async throws -> ConsoleServer? {
     try FileSystem.remove(addressFile)
     guard port != 0 else { return nil }
     // A token that was revoked stays so, until its file is removed.
@@ -33,11 +34,17 @@ struct QuickstartConsole {
       _ = try await client.append([.setSetting(name: token.settingName, value: token.settingValue)])
       try FileSystem.atomicReplace(tokenFile, Array(text.utf8))
     }
+    let tls = remoteHost.map { _ in
+      TLSConfiguration(
+        certificateFile: directory.certificateFile("operator"), keyFile: directory.keyFile("operator"),
+        authorityFile: nil, requirePeerCertificate: false, alpn: ["http/1.1"])
+    }
+    let host = remoteHost ?? "127.0.0.1"
     func serve(_ port: Int) throws -> ConsoleServer {
-      try ConsoleServer(client, directory: directory.path, at: Endpoint(host: "127.0.0.1", port: port), tls: nil)
+      try ConsoleServer(client, directory: directory.path, at: Endpoint(host: host, port: port), tls: tls)
     }
     let console = try port.map(serve) ?? (try? serve(ConsoleServer.standardPort)) ?? serve(0)
-    try FileSystem.atomicReplace(addressFile, Array(console.address.utf8))
+    try FileSystem.atomicReplace(addressFile, Array(console.address.replacing(host, with: "127.0.0.1").utf8))
     return console
   }
 }

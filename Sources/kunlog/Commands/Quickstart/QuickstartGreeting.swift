@@ -1,20 +1,29 @@
 import Deployment
+import EventLoop
 
 /// The text shown when a quick start is ready.
 enum QuickstartGreeting {
-  /// - Parameter logsIn: whether the console's link has the token.
+  /// - Parameter logsIn: whether the console's link has the token, and a generated password is shown.
   static func text(layout: ClusterLayout, directory: ClusterDirectory, isDetached: Bool, logsIn: Bool) -> String {
     let compute = layout.processes(role: "compute")
     let ports = compute.compactMap(\.postgresPort).map(String.init).joined(separator: ", ")
     let host = compute.first?.host ?? "127.0.0.1"
+    let origin = (try? FileSystem.readText(directory.readyFile)).flatMap(QuickstartPassword.Origin.init) ?? .chosen
+    let password =
+      switch origin {
+      case .standard: "password \(Bootstrap.password)"
+      case .generated:
+        "password " + ((logsIn ? QuickstartPassword.generated(in: directory) : nil) ?? "in \(directory.passwordFile)")
+      case .chosen: "with your password"
+      }
     var lines = [
-      "Kunlog is ready: \(compute.count) compute nodes listen on \(host), ports \(ports).",
-      "  psql -h \(host) -p \(layout.postgresPort) -U abc postgres      # password abc",
+      "Kunlog is ready: \(compute.count) compute nodes listen on \(layout.clientHost ?? host), ports \(ports).",
+      "  psql -h \(host) -p \(layout.postgresPort) -U abc postgres      # \(password)",
       "  \(directory.command("cluster status"))",
       "  \(directory.command("log tail"))",
     ]
     lines.insert(
-      layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -pabc public" }
+      layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -p\(origin == .standard ? Bootstrap.password : "") public" }
         ?? "  (MySQL's clients need a start with --mysql-port.)", at: 2)
     if let link = QuickstartConsole(directory: directory).link(logsIn: logsIn) {
       lines.insert("  The console: \(link)", at: 1)

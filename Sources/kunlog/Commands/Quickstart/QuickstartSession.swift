@@ -31,7 +31,7 @@ final class QuickstartSession {
     supervisor = Supervisor(layout: layout, directory: directory)
   }
 
-  func run(consolePort: Int?, writesToLog: Bool) async throws {
+  func run(password: QuickstartPassword, consolePort: Int?, writesToLog: Bool) async throws {
     let lock = try lockDirectory()
     try directory.writePID(getpid(), name: "supervisor")
     unlink(directory.readyFile)
@@ -56,11 +56,15 @@ final class QuickstartSession {
     }
     do {
       say("Starting \(layout.processes.count) processes in \(directory.path) …")
+      // Remote clients must not get in before the default password is replaced.
+      try supervisor.startAll(exceptRole: layout.acceptsRemoteClients == true ? "compute" : nil)
+      try await register(client)
+      let origin = try await password.apply(client, layout: layout, directory: directory)
       try supervisor.startAll()
       try await becomeReady(client)
       try Data().write(to: URL(filePath: directory.begunFile))
-      console = try await QuickstartConsole(directory: directory).start(client, port: consolePort)
-      try Data().write(to: URL(filePath: directory.readyFile))
+      console = try await QuickstartConsole(directory: directory).start(client, remoteHost: layout.clientHost, port: consolePort)
+      try Data(origin.rawValue.utf8).write(to: URL(filePath: directory.readyFile), options: .atomic)
       watchLayout()
       say(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: false, logsIn: !writesToLog))
       if isInTerminal { try await showTable(ClusterProbe(client: client, tls: tls)) }
@@ -113,11 +117,15 @@ final class QuickstartSession {
     directory.tls("operator")
   }
 
-  /// Registers all nodes in the metadata log, then waits until each compute node accepts clients and each shard has a leader.
-  private func becomeReady(_ client: MetadataClient) async throws {
+  /// Registers all nodes in the metadata log.
+  private func register(_ client: MetadataClient) async throws {
     client.start()
     let verifier = RoleVerifier.make(password: Bootstrap.password)
     try await Bootstrap(layout: layout, client: client, role: Bootstrap.role, roleVerifier: verifier).run()
+  }
+
+  /// Waits until each compute node accepts clients and each shard has a leader.
+  private func becomeReady(_ client: MetadataClient) async throws {
     for process in layout.processes {
       // A draining node accepts no clients.
       guard let port = process.postgresPort,

@@ -48,6 +48,18 @@ struct QuickstartStart: AsyncParsableCommand {
     help: "Port of the web console (default: 5400, or a free port if 5400 is in use); 0 disables the console.")
   var consolePort: UInt16?
 
+  @Flag(
+    name: .long,
+    help: """
+      Accept SQL clients and browsers (HTTPS) on all IPv4 addresses, not only on 127.0.0.1. Unless you give a \
+      password, the default password is replaced by a random one.
+      """)
+  var remoteClients = false
+
+  @Option(
+    name: .long, help: "File with a password to set for the user abc. You can also put the password in KUNLOG_PASSWORD.")
+  var passwordFile: String?
+
   @OptionGroup var failover: FailoverOption
 
   @Flag(name: .long, help: .hidden)
@@ -55,23 +67,25 @@ struct QuickstartStart: AsyncParsableCommand {
 
   func run() async throws {
     let directory = location.directory
+    let password = try QuickstartPassword(file: passwordFile)
     if !supervise {
       try await QuickstartPreparation(
         directory: directory, nodePort: nodePort, postgresPort: postgresPort, mysqlPort: mysqlPort,
         metricsPort: metricsPort,
         maxConnections: maxConnections, computeLoops: computeLoops, failoverTimeoutMilliseconds: failover.milliseconds,
-        fresh: fresh
+        remoteClients: remoteClients, fresh: fresh
       )
       .prepare()
     }
     let layout = try directory.requireLayout()
     if detach {
       let command = ["quickstart", "start", "--supervise"] + (consolePort.map { ["--console-port", "\($0)"] } ?? [])
+      password.export()
       try await DetachedSupervisor(directory: directory, command: command).start()
       print(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: true, logsIn: true))
     } else {
       try await QuickstartSession(directory: directory, layout: layout, isInTerminal: !supervise && isatty(1) == 1)
-        .run(consolePort: consolePort.map(Int.init), writesToLog: supervise)
+        .run(password: password, consolePort: consolePort.map(Int.init), writesToLog: supervise)
     }
   }
 }
@@ -86,6 +100,7 @@ struct QuickstartPreparation {
   var maxConnections: Int?
   var computeLoops: Int?
   var failoverTimeoutMilliseconds: UInt64?
+  var remoteClients: Bool
   var fresh: Bool
 
   func prepare() async throws {
@@ -102,6 +117,10 @@ struct QuickstartPreparation {
     try directory.createFolders()
     let isNew = try directory.loadLayout() == nil
     var layout = try existingOrNewLayout()
+    if remoteClients != (layout.acceptsRemoteClients == true) {
+      layout.acceptsRemoteClients = remoteClients
+      try directory.save(layout)
+    }
     if let mysqlPort {
       guard let changed = layout.with(mysqlPort: mysqlPort) else {
         throw ValidationError(
@@ -185,8 +204,9 @@ struct QuickstartPreparation {
         (process.mysqlPort, "--mysql-port"), (process.metricsPort, "--metrics-port"),
       ] {
         guard let port else { continue }
+        let host = [process.postgresPort, process.mysqlPort].contains(port) ? layout.clientHost : nil
         do {
-          try TCPListener(host: process.host, port: port) { $0.close() }.close()
+          try TCPListener(host: host ?? process.host, port: port) { $0.close() }.close()
         } catch {
           throw ValidationError(
             "Cannot use port \(port) for \(process.name): \(error). End the program that listens there, "
