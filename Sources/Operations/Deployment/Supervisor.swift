@@ -42,7 +42,9 @@ package final class Supervisor {
 
   /// Starts the processes that were not started before.
   package func startAll(exceptRole role: String? = nil) throws {
-    for index in children.indices where children[index].started == nil && children[index].layout.role != role { try start(index) }
+    for index in children.indices where children[index].started == nil && children[index].layout.role != role {
+      try start(index)
+    }
   }
 
   /// Starts and ends processes as a new layout says. Changed options count from a process's next start.

@@ -23,7 +23,9 @@ enum QuickstartGreeting {
       "  \(directory.command("log tail"))",
     ]
     lines.insert(
-      layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -p\(origin == .standard ? Bootstrap.password : "") public" }
+      layout.mysqlPort.map {
+        "  mysql -h \(host) -P \($0) -u abc -p\(origin == .standard ? Bootstrap.password : "") public"
+      }
         ?? "  (MySQL's clients need a start with --mysql-port.)", at: 2)
     if let link = QuickstartConsole(directory: directory).link(logsIn: logsIn) {
       lines.insert("  The console: \(link)", at: 1)

@@ -63,7 +63,8 @@ final class QuickstartSession {
       try supervisor.startAll()
       try await becomeReady(client)
       try Data().write(to: URL(filePath: directory.begunFile))
-      console = try await QuickstartConsole(directory: directory).start(client, remoteHost: layout.clientHost, port: consolePort)
+      console = try await QuickstartConsole(directory: directory).start(
+        client, remoteHost: layout.clientHost, port: consolePort)
       try Data(origin.rawValue.utf8).write(to: URL(filePath: directory.readyFile), options: .atomic)
       watchLayout()
       say(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: false, logsIn: !writesToLog))

@@ -57,7 +57,8 @@ struct QuickstartStart: AsyncParsableCommand {
   var remoteClients = false
 
   @Option(
-    name: .long, help: "File with a password to set for the user abc. You can also put the password in KUNLOG_PASSWORD.")
+    name: .long, help: "File with a password to set for the user abc. You can also put the password in KUNLOG_PASSWORD."
+  )
   var passwordFile: String?
 
   @OptionGroup var failover: FailoverOption
