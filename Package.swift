@@ -590,7 +590,7 @@ let package = Package(
           "ClusterManager",
           [
             "AccessControl", "Coordination", "Metadata", "MetadataClient", "Metrics", "EventLoop", "RPC", "StorageWire",
-            "ProtocolStorage", "Imports", "OperationsWire", logging,
+            "ProtocolOperations", "ProtocolStorage", "Imports", "OperationsWire", logging,
           ], unoptimized),
         target(
           "Imports",
@@ -639,6 +639,7 @@ let package = Package(
             "Metrics", "OperationsWire", "ProtocolOperations", "RPC", "StorageNode", arguments,
           ], unoptimized),
         target("CommandSupport", ["EventLoop", arguments], unoptimized),
+        tests("DeploymentTests", ["ClusterManager", "CommandSupport", "Deployment", "Metadata"]),
       ]),
     [
       support(target("TestAddresses", ["EventLoop"], unoptimized)),

@@ -31,7 +31,8 @@ struct Kunlog: AsyncParsableCommand {
       CommandGroup(
         name: "Roles",
         subcommands: [
-          MachineCommand.self, MetaCommand.self, StorageCommand.self, ComputeCommand.self, ManagerCommand.self,
+          MachineCommand.self, PodCommand.self, MetaCommand.self, StorageCommand.self, ComputeCommand.self,
+          ManagerCommand.self,
         ]),
     ])
 
@@ -45,7 +46,9 @@ struct Kunlog: AsyncParsableCommand {
     do {
       var command = try CommandLineReader.command(Array(CommandLine.arguments.dropFirst()))
       // What libraries log is no part of a command's answer.
-      if !(command is any RoleCommand) { NodeLog(format: .text, level: .critical, node: []).install() }
+      if !(command is any RoleCommand || command is PodRun) {
+        NodeLog(format: .text, level: .critical, node: []).install()
+      }
       if var command = command as? any AsyncParsableCommand { try await command.run() } else { try command.run() }
     } catch let error as ValidationError {
       // The parser has accepted the options, so their list would not help.

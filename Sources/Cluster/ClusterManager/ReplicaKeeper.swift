@@ -4,6 +4,8 @@ import Logging
 import Metadata
 import MetadataClient
 import Metrics
+import OperationsWire
+import ProtocolOperations
 import RPC
 import StorageWire
 
@@ -142,7 +144,15 @@ final class ReplicaKeeper {
       let role = try? await ReplicaRole.ask(channel(node), timeoutMilliseconds: RoundTrip.extend(Self.callMilliseconds))
       if role?.shardID == shard { spares.append(node.id) }
     }
-    return spares
+    guard spares.count > 1 else { return spares }
+    let staying = (image.shards[shard]?.replicas ?? []).filter { isAnswering[$0] == true }
+    var zones: [NodeID: String] = [:]
+    for node in (staying + spares).compactMap({ image.nodes[$0] }) {
+      let timeout = RoundTrip.extend(Self.callMilliseconds)
+      zones[node.id] =
+        (try? await channel(node).unary(OperationMethods.describe, .init(), timeoutMilliseconds: timeout))?.zone ?? ""
+    }
+    return ZoneChoice.best(of: spares, beside: staying, zones: zones)
   }
 
   // MARK: Replacing

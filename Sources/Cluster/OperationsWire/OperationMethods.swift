@@ -12,6 +12,9 @@ package enum OperationMethods {
   package static let describe = RPCMethod<Kunlog_Operations_V1_DescribeRequest, NodeDescription>(
     service: "kunlog.operations.v1.Node", method: "Describe")
 
+  package static let podVolume = RPCMethod<Kunlog_Operations_V1_DescribeRequest, Kunlog_Operations_V1_PodVolume>(
+    service: "kunlog.operations.v1.Pod", method: "Volume")
+
   private static let machine = "kunlog.operations.v1.Machine"
   package static let machineStatus = RPCMethod<Kunlog_Operations_V1_DescribeRequest, MachineStatus>(
     service: machine, method: "Status")

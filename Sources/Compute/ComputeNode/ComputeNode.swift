@@ -33,6 +33,8 @@ package struct ComputeNodeConfiguration: Sendable {
   package var clusterID: ClusterID
   /// The host at which other nodes reach this one.
   package var host: String
+  /// The host to listen on; nil: `host`.
+  package var listenHost: String?
   /// The gRPC port; 0 lets the system choose.
   package var port: Int
   /// The host at which PostgreSQL clients reach this node.
@@ -129,7 +131,9 @@ package final class ComputeNode {
     storage.commitClock.loops = loops
     // One thread per client, so that a sleeping statement blocks nobody.
     local = SQLiteLocalEngine(threads: configuration.maximumSessions)
-    server = RPCServer(host: configuration.host, port: configuration.port, tls: configuration.nodeTLS?.acceptingTokens)
+    server = RPCServer(
+      host: configuration.listenHost ?? configuration.host, port: configuration.port,
+      tls: configuration.nodeTLS?.acceptingTokens)
     _ = AccessGuard.install(at: server, role: .compute, tls: configuration.nodeTLS) { metadata.image }
     host = SessionHost(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,

@@ -49,7 +49,9 @@ package struct MembershipPlan {
       }
     }
     try checkQuorum(voters: voters, alive: alive)
-    if !removed.isEmpty { try checkFullsync(followers: voters.count - 1) }
+    // A learner that comes as a member goes is to take that member's vote.
+    let arriving = changes.count { if case .addLearner = $0 { true } else { false } }
+    if removed.count > arriving { try checkFullsync(followers: voters.count - 1) }
     let leader = status.leaderID
     successor =
       status.members
@@ -79,11 +81,11 @@ package struct MembershipPlan {
       throw Rejection(.invalidParameterValue, "\"\(host)\" with port \(port) is not an address")
     }
     let address = Self.address(host, port)
-    if let other = status.members.first(where: { $0.address == address && $0.id != id }) {
+    if let other = status.members.first(where: { $0.address == address && $0.id != id && !removed.contains($0.id) }) {
       throw Rejection(.duplicateObject, "node \(other.id) already uses \(address)")
     }
     if let other = image.nodes.values.first(where: {
-      $0.host == host && $0.port == Int(port) && $0.id.rawValue != id
+      $0.host == host && $0.port == Int(port) && $0.id.rawValue != id && !removed.contains($0.id.rawValue)
     }) {
       throw Rejection(.duplicateObject, "the \(other.role) node \(other.name) already uses \(address)")
     }

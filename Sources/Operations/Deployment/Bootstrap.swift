@@ -15,6 +15,9 @@ package struct Bootstrap {
 
   package static let role = "abc"
   package nonisolated static let password = "abc"
+  /// The setting with which a new cluster begins.
+  static let rebalancing = Command.setSetting(
+    name: RebalanceSettings.automaticName, value: RebalanceSettings.Mode.needed.rawValue)
 
   package init(layout: ClusterLayout, client: MetadataClient, role: String, roleVerifier: String) {
     self.layout = layout
@@ -32,9 +35,7 @@ package struct Bootstrap {
     if client.image.shards.isEmpty, client.image.settings[RebalanceSettings.automaticName] == nil,
       client.image.featureLevel >= FeatureLevel.pieces
     {
-      try await append([
-        .setSetting(name: RebalanceSettings.automaticName, value: RebalanceSettings.Mode.needed.rawValue)
-      ])
+      try await append([Self.rebalancing])
     }
     // Nodes removed since (kunlog meta member remove, storage remove) are not registered again. A meta node that
     // joins is registered by its leader.

@@ -89,8 +89,10 @@ package struct ClusterDirectory: Sendable {
 
   /// Addresses of meta nodes: the last known ones, then those of the layout.
   package func metaEndpoints() throws -> [MetadataEndpoint] {
-    let began = try requireLayout().processes(role: "meta").map { MetadataEndpoint(host: $0.host, port: $0.port) }
     let known = EndpointFile.read(metaEndpointsFile)
+    // A pod's directory has no layout.
+    if !known.isEmpty, !FileSystem.exists(layoutFile) { return known }
+    let began = try requireLayout().processes(role: "meta").map { MetadataEndpoint(host: $0.host, port: $0.port) }
     guard !known.isEmpty || !began.isEmpty else {
       throw CommandFailure(
         description: "The cluster in \(path) has no nodes yet. First: kunlog cluster apply DESCRIPTION")

@@ -116,6 +116,7 @@ package final class ClusterProbe {
     let asked = Loop.wallClockMicroseconds()
     if let described = try? await channel.unary(OperationMethods.describe, .init(), timeoutMilliseconds: timeout) {
       node.version = described.version
+      node.zone = described.zone.isEmpty ? nil : described.zone
       if let problem = ClockCheck.problem(of: node.name, described.timeMicroseconds, asked: asked) {
         node.warnings.append(problem)
       }

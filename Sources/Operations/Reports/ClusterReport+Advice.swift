@@ -21,6 +21,17 @@ extension ClusterReport {
         + "kunlog \(shard == nil ? "meta" : "storage") recover --data ITS_DIRECTORY"
     }
 
+    /// Set if one zone holds a majority of several members.
+    var zoneWarning: String? {
+      let zones = Dictionary(grouping: members.compactMap(\.zone)) { $0 }
+      guard members.count > 1, let (zone, held) = zones.first(where: { $0.value.count * 2 > members.count }) else {
+        return nil
+      }
+      let (nodes, whole) = shard.map { ("replicas of shard \($0)", "the shard") } ?? ("meta nodes", "the metadata log")
+      return "Zone \(zone) holds \(held.count) of the \(members.count) \(nodes), so its loss would stop \(whole). "
+        + "Spread them over three zones."
+    }
+
     /// What to do if it has fewer than three members.
     var shortage: String {
       let count = members.count == 1 ? "one" : "two"

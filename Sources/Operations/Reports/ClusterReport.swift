@@ -33,6 +33,8 @@ package struct ClusterReport: Codable, Sendable {
     package var drainSeconds: UInt32?
     /// Its program; nil if it does not say.
     package var version: String?
+    /// nil if it does not say.
+    var zone: String?
     /// What is wrong with its disk or its clock.
     var warnings: [String] = []
     /// What it does not serve.
@@ -43,7 +45,7 @@ package struct ClusterReport: Codable, Sendable {
     var slotLagBytes: [String: UInt64] = [:]
 
     enum CodingKeys: String, CodingKey {
-      case id, name, role, address, shard, state, term, tablets, failure, version
+      case id, name, role, address, shard, state, term, tablets, failure, version, zone
       case postgresAddress = "postgres_address"
       case groupRole = "group_role"
       case commitIndex = "commit_index"
@@ -117,6 +119,7 @@ package struct ClusterReport: Codable, Sendable {
     // A cluster in which no group has three members was made so on purpose.
     let wanted = min(3, groups.map(\.members.count).max() ?? 0)
     report.warnings += groups.filter { $0.members.count < wanted }.map(\.shortage)
+    report.warnings += groups.compactMap(\.zoneWarning)
     for shard in shards {
       let replicas = nodes.filter { $0.shard == shard.id }
       for table in Set(replicas.flatMap(\.setAside)).sorted() {
@@ -161,6 +164,9 @@ package struct ClusterReport: Codable, Sendable {
       lines.append(
         "shard \(shard.id) (\(shard.name)): \(isPast ? "" : "leader \(shard.leader ?? "none"), ")replicas \(shard.replicas.joined(separator: ", ")), "
           + "\(shard.tablets) tablets" + (shard.shardClass == ShardClass.hot ? "" : ", class \(shard.shardClass)"))
+    }
+    for zone in Set(nodes.compactMap(\.zone)).sorted() {
+      lines.append("zone \(zone): " + nodes.filter { $0.zone == zone }.map(\.name).joined(separator: ", "))
     }
     lines += (slots ?? []).map { "slot \($0.name): \($0.state), \(ByteText.size($0.lagBytes)) behind" }
     for node in nodes {

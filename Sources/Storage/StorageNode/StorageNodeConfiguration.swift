@@ -28,7 +28,10 @@ package struct StorageNodeConfiguration: Sendable {
   package var members: [Member]
   /// The node's directory, with subdirectories for the log and the tablets.
   package var dataDirectory: String
+  /// The host at which other nodes reach this one.
   package var host: String
+  /// The host to listen on; nil: `host`.
+  package var listenHost: String?
   /// The gRPC port; 0: any free port.
   package var port: Int
   package var tls: TLSConfiguration?

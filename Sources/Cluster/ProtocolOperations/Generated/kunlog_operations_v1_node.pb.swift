@@ -50,6 +50,9 @@ package nonisolated struct Kunlog_Operations_V1_NodeDescription: Sendable {
   /// host:port; empty if it serves no metrics.
   package var metricsAddress: String = String()
 
+  /// Empty if unknown.
+  package var zone: String = String()
+
   /// Its clock, since 1970.
   package var timeMicroseconds: Int64 = 0
 
@@ -62,6 +65,19 @@ package nonisolated struct Kunlog_Operations_V1_NodeDescription: Sendable {
 
   /// Of a further loop of a compute node, if asked for: what its node adds to its own metrics, as Prometheus' text.
   package var metrics: Data = Data()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Operations_V1_PodVolume: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The contents of the pod's file pod.json.
+  package var json: String = String()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -983,7 +999,7 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeDescription"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{3}bound_seconds\0\u{1}statements\0\u{3}failed_statements\0\u{1}metrics\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{3}bound_seconds\0\u{1}statements\0\u{3}failed_statements\0\u{1}metrics\0\u{2}\u{8}zone\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -998,6 +1014,7 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
       case 5: try { try decoder.decodeRepeatedUInt64Field(value: &self.statements) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.failedStatements) }()
       case 7: try { try decoder.decodeSingularBytesField(value: &self.metrics) }()
+      case 15: try { try decoder.decodeSingularStringField(value: &self.zone) }()
       default: break
       }
     }
@@ -1025,17 +1042,51 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
     if !self.metrics.isEmpty {
       try visitor.visitSingularBytesField(value: self.metrics, fieldNumber: 7)
     }
+    if !self.zone.isEmpty {
+      try visitor.visitSingularStringField(value: self.zone, fieldNumber: 15)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_NodeDescription, rhs: Kunlog_Operations_V1_NodeDescription) -> Bool {
     if lhs.version != rhs.version {return false}
     if lhs.metricsAddress != rhs.metricsAddress {return false}
+    if lhs.zone != rhs.zone {return false}
     if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
     if lhs.boundSeconds != rhs.boundSeconds {return false}
     if lhs.statements != rhs.statements {return false}
     if lhs.failedStatements != rhs.failedStatements {return false}
     if lhs.metrics != rhs.metrics {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_PodVolume: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".PodVolume"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}json\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.json) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.json.isEmpty {
+      try visitor.visitSingularStringField(value: self.json, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_PodVolume, rhs: Kunlog_Operations_V1_PodVolume) -> Bool {
+    if lhs.json != rhs.json {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

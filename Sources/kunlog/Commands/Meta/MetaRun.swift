@@ -79,8 +79,8 @@ struct MetaRun: RoleCommand {
     }
   }
 
-  func run() async throws {
-    let listen = try node.endpoint()
+  func run(_ launch: NodeLaunch) async throws {
+    let listen = try node.place.listening()
     var configuration = MetaNodeConfiguration(
       clusterID: try node.cluster(), nodeID: NodeID(rawValue: node.nodeID),
       members: member.map { .init(nodeID: NodeID(rawValue: $0.id), host: $0.endpoint.host, port: $0.endpoint.port) },
@@ -91,7 +91,7 @@ struct MetaRun: RoleCommand {
     configuration.archiveSeconds = archiveDays.map { $0 * 86_400 }
     configuration.archiveBacklogBytes = archiveBacklogMB.map { $0 * 1024 * 1024 }
     configuration.snapshotLogBytes = snapshotMB * 1024 * 1024
-    try await NodeProcess.run(node, role: "meta") { fail in
+    try await NodeProcess.run(node, launch, role: "meta") { fail in
       let meta = MetaNode(configuration)
       meta.onFailure = fail
       let targets = MonitoringTargets(tls: node.tls)

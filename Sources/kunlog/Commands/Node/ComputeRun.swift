@@ -59,26 +59,27 @@ struct ComputeRun: RoleCommand {
     }
   }
 
-  func run() async throws {
+  func run(_ launch: NodeLaunch) async throws {
     memory.apply()
     if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
-    let listen = try node.endpoint()
+    let address = try node.place.advertised()
     let postgres = try Endpoint(postgres)
     // Clients may use TLS with the node's own certificate; they need not present one.
     var configuration = ComputeNodeConfiguration(
-      nodeID: NodeID(rawValue: node.nodeID), name: node.name, clusterID: try node.cluster(), host: listen.host,
-      port: listen.port, postgresHost: postgres.host, postgresPort: postgres.port,
+      nodeID: NodeID(rawValue: node.nodeID), name: node.name, clusterID: try node.cluster(), host: address.host,
+      port: address.port, postgresHost: postgres.host, postgresPort: postgres.port,
       metadataEndpoints: try MetadataEndpoint.list(metadata), nodeTLS: node.tls,
       clientTLS: TLSConfiguration(certificateFile: node.certificate, keyFile: node.key))
+    configuration.listenHost = try node.place.listening().host
     configuration.maximumSessions = maxConnections
     let count = loops ?? (configuration.nodeID.mayHaveLoops ? min(Cores.count, NodeID.maximumLoops) : 1)
     configuration.loops = LoopConfiguration(
-      count: count, number: loop, commandLine: CommandLine.arguments + ["--loops", "\(count)", "--loop"])
+      count: count, number: loop, commandLine: launch.commandLine + ["--loops", "\(count)", "--loop"])
     configuration.accessFile = accessFile
     configuration.mysql = try mysql.map(Endpoint.init).map { ($0.host, $0.port) }
     configuration.metadataEndpointsFile = data + "/meta-nodes"
     try? FileSystem.createDirectory(data)
-    try await NodeProcess.run(node, role: "compute") { [configuration] fail in
+    try await NodeProcess.run(node, launch, role: "compute") { [configuration] fail in
       let compute = ComputeNode(configuration)
       compute.onFailure = fail
       var role = NodeRole(

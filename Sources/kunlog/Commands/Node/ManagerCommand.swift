@@ -24,13 +24,13 @@ struct ManagerCommand: RoleCommand {
       """)
   var quickstart: String?
 
-  func run() async throws {
-    let listen = try node.endpoint()
+  func run(_ launch: NodeLaunch) async throws {
+    let listen = try node.place.listening()
     var configuration = ManagerNodeConfiguration(
       nodeID: NodeID(rawValue: node.nodeID), clusterID: try node.cluster(), host: listen.host, port: listen.port,
       metadata: try MetadataEndpoint.list(metadata), tls: node.tls)
     configuration.starter = quickstart.map { QuickstartGrowth.starter($0) }
-    try await NodeProcess.run(node, role: "manager") { [configuration] fail in
+    try await NodeProcess.run(node, launch, role: "manager") { [configuration] fail in
       let manager = ManagerNode(configuration)
       manager.onFailure = fail
       return NodeRole(

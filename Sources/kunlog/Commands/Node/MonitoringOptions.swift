@@ -31,6 +31,12 @@ struct MonitoringOptions: ParsableArguments {
     }
   }
 
+  /// These options, for another command.
+  var words: [String] {
+    ["--metrics-host", metricsHost, "--log-format", logFormat.rawValue, "--log-level", logLevel.rawValue]
+      + (metricsPort.map { ["--metrics-port", "\($0)"] } ?? [])
+  }
+
   /// Sets the format of all loggers in this process. Call before any of them is made.
   func installLog(_ node: NodeOptions, role: String) {
     NodeLog(
@@ -52,13 +58,19 @@ struct MonitoringOptions: ParsableArguments {
         set.gauge(
           "kunlog_build_info", "Which program this process runs; always 1.", 1, ("version", BuildInformation.version),
           ("configuration", BuildInformation.configuration), ("swift", BuildInformation.swift))
-        set.gauge("kunlog_ready", "Whether the node serves, as /readyz says.", source.unreadiness() == nil)
+        set.addReadiness(source.unreadiness() == nil)
         return set
       }, unreadiness: source.unreadiness)
     (own.targets, own.further) = (source.targets, source.further)
     let server = try MonitoringServer(host: metricsHost, port: metricsPort, source: own)
     Logger(label: node.name).info("metrics at http://\(metricsHost):\(server.port)/metrics")
     return server
+  }
+}
+
+extension MetricSet {
+  mutating func addReadiness(_ isReady: Bool) {
+    gauge("kunlog_ready", "Whether the node serves, as /readyz says.", isReady)
   }
 }
 

@@ -27,8 +27,7 @@ struct NodeOptions: ParsableArguments {
   @Option(name: .long, help: "The cluster's identity: 32 hexadecimal digits.")
   var clusterID: String
 
-  @Option(name: .long, help: "The address on which this node listens for other nodes: host:port.")
-  var listen: String
+  @OptionGroup var place: PlaceOptions
 
   @Option(name: .long, help: "This node's certificate (PEM).")
   var certificate: String
@@ -62,8 +61,6 @@ struct NodeOptions: ParsableArguments {
     return id
   }
 
-  func endpoint() throws -> Endpoint { try Endpoint(listen) }
-
   var tls: TLSConfiguration {
     TLSConfiguration.node(certificateFile: certificate, keyFile: key, authorityFile: authority)
   }
@@ -76,7 +73,20 @@ struct DrainOption: ParsableArguments {
 }
 
 /// A command that runs a node, and has a log of its own.
-protocol RoleCommand: AsyncParsableCommand {}
+protocol RoleCommand: AsyncParsableCommand, Sendable {
+  func run(_ launch: NodeLaunch) async throws
+}
+
+extension RoleCommand {
+  func run() async throws { try await run(NodeLaunch(commandLine: CommandLine.arguments)) }
+}
+
+/// How a node was started.
+struct NodeLaunch {
+  /// Starts the same node again.
+  var commandLine: [String]
+  var pod: Pod?
+}
 
 /// A role of this process, ready to start.
 @LoopActor
@@ -112,19 +122,22 @@ final class NodeProcess {
   /// - Parameter make: builds the role; it may call the given closure with a reason when it cannot continue.
   /// - Throws: `ExitCode` if it cannot start (1) or fails (the role's code), after logging the reason.
   static func run(
-    _ node: NodeOptions, role name: String,
+    _ node: NodeOptions, _ launch: NodeLaunch, role name: String,
     make: @LoopActor (_ fail: @escaping @LoopActor (String) -> Void) throws -> NodeRole
   ) async throws {
-    node.monitoring.installLog(node, role: name)
+    if launch.pod == nil { node.monitoring.installLog(node, role: name) }
     let process = NodeProcess(node.name)
     var failureCode: Int32 = 1
     do {
       let role = try make { reason in process.end(failure: reason) }
+      var source = role.monitoring
+      source.unreadiness = { role.monitoring.unreadiness() ?? launch.pod?.unreadiness }
       // Started before the role, so that monitoring shows a role that is waiting.
-      let monitoring = role.isFurtherLoop ? nil : try node.monitoring.serve(node, role: name, role.monitoring)
+      let monitoring = role.isFurtherLoop ? nil : try node.monitoring.serve(node, role: name, source)
       defer { monitoring?.close() }
       let host =
-        ["0.0.0.0", "::"].contains(node.monitoring.metricsHost) ? try node.endpoint().host : node.monitoring.metricsHost
+        ["0.0.0.0", "::"].contains(node.monitoring.metricsHost)
+        ? try node.place.advertised().host : node.monitoring.metricsHost
       role.server.addDescriptors(ProtocolOperationsDescriptors.fileDescriptorSet)
       role.server.handle(OperationMethods.describe) { request, _ in
         let metrics = request.withStatements ? await role.monitoring.metrics() : nil
@@ -132,16 +145,19 @@ final class NodeProcess {
           if let metrics { $0.addStatements(from: metrics) }
           if request.withMetrics, let added = role.addedMetrics?() { $0.metrics = .init(PrometheusText.render(added)) }
           ($0.version, $0.timeMicroseconds) = (BuildInformation.name, Loop.wallClockMicroseconds())
+          $0.zone = node.place.zone ?? ""
           $0.metricsAddress = monitoring.map { "\(host):\($0.port)" } ?? ""
         }
       }
       // Starting may take long, waiting for space or for other nodes.
       let watch = process.watch(parent: role.isFurtherLoop ? nil : node.parent)
       defer { watch?.cancel() }
-      try await role.start()
+      try await endingOnSignals(role.start)
       process.isStarted = true
       process.logger.info("ready")
+      let settling = Task { @LoopActor in try await launch.pod?.settle() }
       await process.untilEnd()
+      settling.cancel()
       if let failure = process.failure {
         process.logger.critical("ends: \(failure)")
       } else {
@@ -158,6 +174,13 @@ final class NodeProcess {
       throw ExitCode(1)
     }
     if process.failure != nil { throw ExitCode(failureCode) }
+  }
+
+  /// The first process of a container ignores signals that it does not handle.
+  static func endingOnSignals<Value>(_ body: @LoopActor () async throws -> Value) async rethrows -> Value {
+    let handlers = getpid() == 1 ? [SIGTERM, SIGINT].map { SignalHandler($0) { _exit(0) } } : []
+    defer { for handler in handlers { handler.cancel() } }
+    return try await body()
   }
 
   private func end(failure: String?) {

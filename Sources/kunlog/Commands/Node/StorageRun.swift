@@ -67,21 +67,22 @@ struct StorageRun: RoleCommand {
     return engine
   }
 
-  func run() async throws {
+  func run(_ launch: NodeLaunch) async throws {
     memory.apply()
     if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
-    let listen = try node.endpoint()
-    let configuration = StorageNodeConfiguration(
+    let address = try node.place.advertised()
+    var configuration = StorageNodeConfiguration(
       clusterID: try node.cluster(), shardID: ShardID(rawValue: shard), nodeID: NodeID(rawValue: node.nodeID),
       members: member.map { .init(id: NodeID(rawValue: $0.id), host: $0.endpoint.host, port: $0.endpoint.port) },
-      dataDirectory: data, host: listen.host, port: listen.port, name: node.name, tls: node.tls,
+      dataDirectory: data, host: address.host, port: address.port, name: node.name, tls: node.tls,
       tune: { [mayBegin = !node.existing, timeout = failover.milliseconds] in
         $0.mayBegin = mayBegin
         $0.raft.failoverTimeoutMilliseconds = timeout ?? 0
       })
+    configuration.listenHost = try node.place.listening().host
     let endpoints = try MetadataEndpoint.list(metadata)
     let name = node.name
-    try await NodeProcess.run(node, role: "storage") { [tls = node.tls] fail in
+    try await NodeProcess.run(node, launch, role: "storage") { [configuration, tls = node.tls] fail in
       var metadata = MetadataClient.Configuration(
         endpoints: endpoints, tls: tls, principal: name, clusterID: configuration.clusterID)
       metadata.endpointsFile = configuration.dataDirectory + "/meta-nodes"

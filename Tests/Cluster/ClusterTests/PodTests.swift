@@ -1,0 +1,12 @@
+import Testing
+
+extension SecondLane {
+  @Suite
+  struct PodTests {
+    @Test("Pods found one cluster, replace wiped volumes, add a shard, and never begin anew")
+    func pods() throws {
+      let ports = try Ports.free()
+      _ = try withExtendedLifetime(ports) { try Program.script("pods", Program.kunlog, "\(ports.node)") }
+    }
+  }
+}
