@@ -201,19 +201,24 @@ extension Analyzer {
       if let converted = try convert(value, index) { return converted }
       return try typing.coerceToCommon(value, types[index], context: context, at: -1)
     }
-    guard zip(query.columns, types).contains(where: { $0.0.type != $0.1 }) else { return query }
+    func differs(_ own: SQLType, _ wanted: SQLType) -> Bool {
+      own != wanted
+        || mysql != nil && viewCollation != 0 && own.collation != nil
+          && own.collation != wanted.collation ?? own.collation
+    }
+    guard zip(query.columns, types).contains(where: { differs($0.type, $1) }) else { return query }
     var result = query
     for (index, type) in types.enumerated() { result.columns[index].type = type }
     switch query.body {
     case .select(var select) where select.distinct == .no:
-      for (index, type) in types.enumerated() where select.targets[index].type != type {
+      for (index, type) in types.enumerated() where differs(select.targets[index].type, type) {
         select.targets[index] = try coerced(select.targets[index], index)
       }
       result.body = .select(select)
       return result
     case .values(var rows) where query.orderBy.isEmpty:
       for row in rows.indices {
-        for (index, type) in types.enumerated() where rows[row][index].type != type {
+        for (index, type) in types.enumerated() where differs(rows[row][index].type, type) {
           rows[row][index] = try coerced(rows[row][index], index)
         }
       }

@@ -171,8 +171,9 @@ extension Analyzer {
     text = nil
     viewDepth += 1
     let outerOwner = exchange(&viewOwner, with: user(of: view))
+    let outermostOwner = exchange(&outerViewOwner, with: outerOwner ?? outerViewOwner)
     defer {
-      viewOwner = outerOwner
+      (viewOwner, outerViewOwner) = (outerOwner, outermostOwner)
       text = outerText
       viewDepth -= 1
       clause = outerClause

@@ -53,6 +53,8 @@ final class Analyzer: AnalyzerPart {
   var viewOwner: ObjectID?
   /// That view's `SelectStatement.viewCollation`.
   var viewCollation: UInt16?
+  /// The `viewOwner` of the nearest view around it that has one.
+  var outerViewOwner: ObjectID?
   /// Columns and names of common tables, by id.
   var commonTables: [(name: String, columns: [RangeTable.Column])] = []
   /// The queries of those that are not recursive.

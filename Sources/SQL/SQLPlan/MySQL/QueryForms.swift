@@ -45,7 +45,8 @@ struct QueryForms: AnalyzerPart {
     case "connection_id": return try typing.builtIn("pg_backend_pid")
     case "version": parts = [.text(mysqlServerVersion)]
     case "current_user":
-      let definer = analyzer.expressionLevel == nil ? analyzer.viewOwner.flatMap { planner.image.roles[$0] } : nil
+      let owner = analyzer.viewOwner ?? analyzer.outerViewOwner
+      let definer = analyzer.expressionLevel == nil ? owner.flatMap { planner.image.roles[$0] } : nil
       if let definer { analyzer.dependencies.registered[definer.id] = definer.name }
       let user = if let definer { TypedExpression.text(definer.name) } else { try typing.builtIn(name) }
       parts = [user, .text("@%")]

@@ -180,7 +180,8 @@ extension WriteAnalyzer {
       planner.image.rowType(of: base.id) != nil
     else { throw refusal }
     let outer = exchange(&analyzer.viewOwner, with: analyzer.user(of: view))
-    defer { analyzer.viewOwner = outer }
+    let outermost = exchange(&analyzer.outerViewOwner, with: outer ?? analyzer.outerViewOwner)
+    defer { (analyzer.viewOwner, analyzer.outerViewOwner) = (outer, outermost) }
     try refuseHeirs(of: name, event, in: "a write through a view")
     var target = try writeTarget(name, event)
     (target.columns, target.named.declaredPositions) = (target.columns(in: select.mysql, planner.image), [])
