@@ -623,7 +623,7 @@ let package = Package(
           [
             "CConsolePages", "CommandSupport", "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata",
             "MetadataAudit", "MetadataClient", "Metrics", "Monitoring", "OperationsWire", "ProtocolOperations",
-            "Reports", "StorageWire", "SystemCatalog", arguments,
+            "RPC", "Reports", "SQLTypes", "StorageWire", "SystemCatalog", arguments,
           ], unoptimized),
         target(
           "Deployment",
@@ -640,6 +640,7 @@ let package = Package(
           ], unoptimized),
         target("CommandSupport", ["EventLoop", arguments], unoptimized),
         tests("DeploymentTests", ["ClusterManager", "CommandSupport", "Deployment", "Metadata"]),
+        tests("ConsoleTests", ["Console", "EventLoop", "OperationsWire", "PreparedStatements", "ProtocolOperations"]),
       ]),
     [
       support(target("TestAddresses", ["EventLoop"], unoptimized)),

@@ -21,7 +21,7 @@ struct Kunlog: AsyncParsableCommand {
         name: "Operators",
         subcommands: [
           ClusterCommand.self, BackupCommand.self, TopCommand.self, TableCommand.self, ShardCommand.self,
-          RebalanceCommand.self, MigrationCommands.self, ImportCommand.self,
+          RebalanceCommand.self, MigrationCommands.self, ImportCommand.self, SlotCommand.self,
           TxnCommand.self, LogCommand.self,
           CertCommand.self,
           AccessCommand.self,

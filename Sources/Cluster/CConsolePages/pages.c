@@ -35,6 +35,15 @@ static const unsigned char moves_js[] = {
 static const unsigned char work_js[] = {
 #embed "Pages/work.js"
 };
+static const unsigned char plot_js[] = {
+#embed "Pages/plot.js"
+};
+static const unsigned char sessions_js[] = {
+#embed "Pages/sessions.js"
+};
+static const unsigned char backups_js[] = {
+#embed "Pages/backups.js"
+};
 static const unsigned char proof_js[] = {
 #embed "Pages/proof.js"
 };
@@ -51,6 +60,9 @@ static const kunlog_console_page pages[] = {
     {"events.js", events_js, sizeof events_js},
     {"moves.js", moves_js, sizeof moves_js},
     {"work.js", work_js, sizeof work_js},
+    {"plot.js", plot_js, sizeof plot_js},
+    {"sessions.js", sessions_js, sizeof sessions_js},
+    {"backups.js", backups_js, sizeof backups_js},
     {"proof.js", proof_js, sizeof proof_js},
 };
 

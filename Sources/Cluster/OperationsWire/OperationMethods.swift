@@ -4,6 +4,8 @@ import RPC
 package typealias NodeDescription = Kunlog_Operations_V1_NodeDescription
 package typealias MachineStatus = Kunlog_Operations_V1_MachineStatus
 package typealias NodeActivity = Kunlog_Operations_V1_NodeActivity
+package typealias NodeLoad = Kunlog_Operations_V1_NodeLoad
+package typealias StatementRanking = Kunlog_Operations_V1_StatementRanking
 package typealias NodeWorkload = Kunlog_Operations_V1_NodeWorkload
 package typealias SessionLocks = Kunlog_Operations_V1_SessionLocks
 

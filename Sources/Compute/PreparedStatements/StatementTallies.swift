@@ -14,6 +14,26 @@ package final class StatementTallies {
     package var table: ObjectID?
     /// Prepared statements keep their tallies, and must notice this.
     package var isForgotten = false
+    /// The figures at the end of the last ranked period.
+    fileprivate var ranked = Counts()
+    fileprivate var plan = ""
+    fileprivate var planDueMilliseconds = StatementTallies.planMilliseconds
+    fileprivate var countsFailures = false
+
+    package var needsPlan: Bool { figures.total >= planDueMilliseconds }
+
+    /// - Parameter plan: nil if this call has none; a later call is then asked.
+    package func keep(plan: String?) {
+      planDueMilliseconds = plan == nil ? figures.total * 2 : .infinity
+      guard let plan else { return }
+      self.plan = plan.utf8.count > 4096 ? String(decoding: plan.utf8.prefix(4096), as: UTF8.self) + "…" : plan
+    }
+
+    fileprivate func counts(since base: Counts = Counts()) -> Counts {
+      Counts(
+        calls: figures.calls - base.calls, rows: figures.rows - base.rows,
+        shardRequests: figures.shardRequests - base.shardRequests, milliseconds: figures.total - base.milliseconds)
+    }
 
     package func add(milliseconds: Double, rows: Int) {
       figures.minimum = figures.calls == 0 ? milliseconds : min(figures.minimum, milliseconds)
@@ -30,6 +50,13 @@ package final class StatementTallies {
     }
   }
 
+  fileprivate struct Counts {
+    var calls: UInt64 = 0
+    var rows: UInt64 = 0
+    var shardRequests: UInt64 = 0
+    var milliseconds = 0.0
+  }
+
   /// The sessions of a database share it.
   @LoopActor
   package final class DatabaseTally {
@@ -43,16 +70,63 @@ package final class StatementTallies {
   private var databaseTallies: [UInt32: DatabaseTally] = [:]
   package var databases: [UInt32: NodeActivity.Database] { databaseTallies.mapValues(\.figures) }
 
-  /// Statements that take so long are kept with their plans: the last few, and at most five in a second.
-  package static let slowMilliseconds = 100.0
-  package private(set) var slow: [NodeActivity.SlowStatement] = []
-  private var slowAt: UInt64 = 0
+  /// A statement's plan is kept once its calls have taken this long together, which bounds the cost of writing plans.
+  private nonisolated static let planMilliseconds = 10.0
+  private static let maximumRanked = 30
+  private static let maximumFailed = 200
+  /// Several consoles may ask, and an answer may get lost.
+  private static let maximumPeriods = 8
+  /// The failed statements of the current period. `pg_stat_statements` omits them, but a timeout may be what took the time.
+  private var failed: [[ExactText]: Tally] = [:]
+  private var periods: [(beganAt: UInt64, ranking: StatementRanking)] = []
+  private var periodBeganAt = Loop.now
 
   package init() {}
 
-  package func addSlow(_ statement: () -> NodeActivity.SlowStatement) {
-    guard Loop.now - slowAt > 200_000_000 else { return }
-    (slow, slowAt) = (slow.suffix(19) + [statement()], Loop.now)
+  /// nil if too many different statements have failed in this period.
+  package func tally(ofFailed query: String, user: String, database: String) -> Tally? {
+    let query = Self.trimmed(query)
+    let key = [query, user, database].map(ExactText.init)
+    guard failed[key] == nil, failed.count < Self.maximumFailed else { return failed[key] }
+    let tally = Tally()
+    (tally.figures.query, tally.figures.user, tally.figures.database) = (query, user, database)
+    (tally.countsFailures, failed[key]) = (true, tally)
+    return tally
+  }
+
+  /// Ends the current period. Returns the periods after the one with this id, or all if that one is not kept.
+  package func rankings(after id: UInt64) -> [StatementRanking] {
+    let changed = statements.values.filter { $0.figures.calls > $0.ranked.calls } + failed.values
+    var ranking = rank(changed.map { ($0, $0.counts(since: $0.ranked)) })
+    for tally in changed { tally.ranked = tally.counts() }
+    let now = Loop.now
+    ranking.id = now
+    periods = periods.suffix(Self.maximumPeriods - 1) + [(periodBeganAt, ranking)]
+    (failed, periodBeganAt) = ([:], now)
+    return periods.dropFirst(periods.firstIndex { $0.ranking.id == id }.map { $0 + 1 } ?? 0).map { period in
+      var ranking = period.ranking
+      ranking.ageMilliseconds = (now - period.beganAt) / 1_000_000
+      return ranking
+    }
+  }
+
+  package func rankingOfTotals() -> StatementRanking { rank(statements.values.map { ($0, $0.counts()) }) }
+
+  private func rank(_ all: [(tally: Tally, counts: Counts)]) -> StatementRanking {
+    var ranking = StatementRanking()
+    ranking.milliseconds = all.reduce(0) { $0 + $1.counts.milliseconds }
+    for (tally, counts) in all.sorted(by: { $0.counts.milliseconds > $1.counts.milliseconds }).prefix(
+      Self.maximumRanked)
+    {
+      var entry = StatementRanking.Entry()
+      (entry.query, entry.user, entry.database) = (tally.figures.query, tally.figures.user, tally.figures.database)
+      (entry.calls, entry.failures, entry.rows) = (counts.calls, tally.countsFailures ? counts.calls : 0, counts.rows)
+      (entry.shardRequests, entry.milliseconds, entry.plan) = (counts.shardRequests, counts.milliseconds, tally.plan)
+      ranking.entries.append(entry)
+      // Plans change, so the next period gets its own.
+      tally.planDueMilliseconds = 0
+    }
+    return ranking
   }
 
   package var all: [NodeActivity.Statement] { statements.values.map(\.figures) }

@@ -49,9 +49,8 @@ package final class StatementLog {
     session.activity.changed = run.start + run.elapsedMicroseconds
     let milliseconds = Double(session.activity.changed - run.start) / 1000
     if milliseconds >= session.statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
-    if milliseconds >= StatementTallies.slowMilliseconds { keepSlow(run, milliseconds) }
     if !session.isInBlock { countTransaction(endingWith: run.outcome) }
-    guard let outcome = run.outcome else { return }
+    guard let outcome = run.outcome else { return countFailure(run, scope, milliseconds) }
     let (command, tallies) = (run.command, session.services.tallies)
     let tally =
       command.tally.flatMap { $0.isForgotten || $0.figures.user != session.user ? nil : $0 }
@@ -66,6 +65,7 @@ package final class StatementLog {
     for _ in 0..<run.calls {
       tally.add(milliseconds: milliseconds / Double(run.calls), rows: outcome.rowCount / run.calls)
     }
+    if tally.needsPlan { keepPlan(of: run, in: tally) }
     guard let id = tally.table, case let table = id.rawValue else { return }
     countWrite(outcome, id)
     switch outcome {
@@ -92,17 +92,18 @@ package final class StatementLog {
     }
   }
 
-  private func keepSlow(_ run: StatementRun, _ milliseconds: Double) {
-    session.services.tallies.addSlow {
-      .with {
-        ($0.user, $0.database, $0.query) = (session.user, session.database, run.command.shown(run.command.text))
-        ($0.start, $0.milliseconds) = (run.start, milliseconds)
-        // The plan of a long statement would be long too.
-        if run.command.text.utf8.count < 8192, run.parameters.count < 100 {
-          $0.plan = String((planText(run) ?? "").prefix(8192))
-        }
-      }
-    }
+  private func countFailure(_ run: StatementRun, _ scope: StatementScope, _ milliseconds: Double) {
+    let query = run.command.shown(run.command.sharedText ?? run.command.text)
+    guard let tally = session.services.tallies.tally(ofFailed: query, user: session.user, database: session.database)
+    else { return }
+    tally.addCost(of: scope.cancellation)
+    tally.add(milliseconds: milliseconds, rows: 0)
+    if tally.needsPlan { keepPlan(of: run, in: tally) }
+  }
+
+  private func keepPlan(of run: StatementRun, in tally: StatementTallies.Tally) {
+    // The plan of a long statement would be long too.
+    tally.keep(plan: run.command.text.utf8.count < 8192 && run.parameters.count < 100 ? planText(run) : nil)
   }
 
   private func logSlow(_ run: StatementRun, _ milliseconds: Double) {

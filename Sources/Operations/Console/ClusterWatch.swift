@@ -2,25 +2,13 @@ import Coordination
 import EventLoop
 import Metadata
 import MetadataClient
-import Metrics
 import OperationsWire
-import ProtocolOperations
 import Reports
 import StorageWire
 
 /// What the nodes say of themselves, for all browsers together. It asks only while somebody looks.
 @LoopActor
 final class ClusterWatch {
-  /// Statements between two questions.
-  struct Sample: Encodable {
-    var timeMilliseconds: Int64
-    var perSecond: Double
-    var failedPerSecond: Double
-    /// Upper bounds; nil without statements.
-    var medianMilliseconds: Double?
-    var p99Milliseconds: Double?
-  }
-
   struct Use {
     var sizeBytes: UInt64
     /// Reads and writes; nil until it was asked twice.
@@ -28,7 +16,7 @@ final class ClusterWatch {
   }
 
   /// What a page needs.
-  enum Topic { case nodes, usage, statements }
+  enum Topic { case nodes, usage }
 
   private static let intervalNanoseconds: UInt64 = 2_500_000_000
 
@@ -36,12 +24,10 @@ final class ClusterWatch {
   private let probe: ClusterProbe
   let channels: NodeChannels
   private(set) var report: ClusterReport?
-  private(set) var samples: [Sample] = []
   private(set) var usages: [ShardID: (usage: ShardUsage, at: UInt64)] = [:]
   /// The largest and the busiest of each shard.
   private(set) var notable: [ShardID: [TabletID]] = [:]
   private var earlierUsages: [ShardID: (usage: ShardUsage, at: UInt64)] = [:]
-  private var counts: (nodes: [NodeID: NodeDescription], at: UInt64) = ([:], 0)
   private var answeredAt: [Topic: UInt64] = [:]
   private var admin: (token: String, channels: NodeChannels)?
   private var asking: [Topic: Task<Void, Never>] = [:]
@@ -93,7 +79,6 @@ final class ClusterWatch {
     switch topic {
     case .nodes: report = await probe.report(timeoutMilliseconds: 1500)
     case .usage: await measure()
-    case .statements: await sample()
     }
   }
 
@@ -155,42 +140,5 @@ final class ClusterWatch {
       }
     }
     return meter.cluster(client.image, timeMicroseconds: Loop.wallClockMicroseconds())
-  }
-
-  private func sample() async {
-    let compute = ComputeLoops(client.image).all
-    let answers = await channels.ask(
-      compute, OperationMethods.describe, .with { $0.withStatements = true }, timeoutMilliseconds: 1500)
-    let before = exchange(
-      &counts, with: (Dictionary(uniqueKeysWithValues: answers.map { ($0.node.id, $0.answer) }), Loop.now))
-    guard counts.at - before.at < 4 * Self.intervalNanoseconds,
-      let bounds = answers.map(\.answer.boundSeconds).first(where: { !$0.isEmpty })
-    else { return }
-    var (buckets, failed) = ([UInt64](repeating: 0, count: bounds.count + 1), UInt64(0))
-    for (node, now) in counts.nodes {
-      // A node that has started again counts from 0.
-      guard let old = before.nodes[node], now.statements.count == buckets.count, old.statements.count == buckets.count,
-        zip(old.statements, now.statements).allSatisfy(<=), old.failedStatements <= now.failedStatements
-      else { continue }
-      for place in buckets.indices { buckets[place] += now.statements[place] - old.statements[place] }
-      failed += now.failedStatements - old.failedStatements
-    }
-    let (total, seconds) = (Double(buckets.reduce(0, +)), Double(counts.at - before.at) / 1e9)
-    func quantile(_ part: Double) -> Double? {
-      var seen = 0.0
-      let place = buckets.firstIndex {
-        seen += Double($0)
-        return seen >= total * part
-      }
-      return total == 0 ? nil : bounds[min(place ?? 0, bounds.count - 1)] * 1000
-    }
-    let now = Loop.wallClockMicroseconds() / 1000
-    samples =
-      samples.filter { $0.timeMilliseconds > now - 600_000 } + [
-        Sample(
-          timeMilliseconds: now, perSecond: total / seconds, failedPerSecond: Double(failed) / seconds,
-          medianMilliseconds: quantile(0.5),
-          p99Milliseconds: quantile(0.99))
-      ]
   }
 }

@@ -9,6 +9,7 @@ import MetadataClient
 @LoopActor
 final class ConsoleActions {
   struct Outcome: Encodable {
+    var command: String
     var output: String
     var isRunning: Bool
     var hasFailed: Bool
@@ -20,23 +21,36 @@ final class ConsoleActions {
 
   private let client: MetadataClient
   private let directory: String?
+  private let backupFile: String?
   private var running = 0
+  private var backupOutput: Output?
 
-  init(_ client: MetadataClient, directory: String?) { (self.client, self.directory) = (client, directory) }
+  init(_ client: MetadataClient, directory: String?, backupFile: String?) {
+    (self.client, self.directory) = (client, directory)
+    self.backupFile = backupFile ?? directory.map { $0 + "/backup.toml" }
+  }
+
+  var canBackUp: Bool { backupFile.map(FileSystem.exists) ?? false }
+
+  /// The last command for backups, which often outlasts its request.
+  var backupOutcome: Outcome? { backupOutput?.outcome }
 
   /// As one would type it.
   func text(_ request: ConsoleRequest) throws -> String {
-    (["kunlog"] + (try words(request)) + location).map { word in
+    (["kunlog"] + (try arguments(request))).map { word in
       word.wholeMatch(of: /[A-Za-z0-9_.,:\/=-]+/) == nil ? "'\(word.replacing("'", with: "'\\''"))'" : word
     }.joined(separator: " ")
   }
 
   func run(_ request: ConsoleRequest) async throws -> Outcome {
-    let arguments = try words(request) + location
+    let (arguments, isForBackups) = (try arguments(request), request["action"] == "backup")
+    if isForBackups, let last = backupOutcome, last.isRunning {
+      throw ConsoleRefusal(503, "Wait for the end of this command: \(last.command).")
+    }
     guard running < Self.maximumRunning else {
       throw ConsoleRefusal(503, "\(running) commands are running. Try again when one has ended.")
     }
-    let output = Output()
+    let output = Output(command: try text(request))
     let pipe = ChildProcess.Output.pipe { bytes in output.bytes += bytes.prefix(max(0, 16_384 - output.bytes.count)) }
     var environment = ProcessInfo.processInfo.environment
     environment["KUNLOG_TOKEN"] = request.token
@@ -48,16 +62,29 @@ final class ConsoleActions {
       running -= 1
     }
     running += 1
+    if isForBackups { backupOutput = output }
     for _ in 0..<Self.patienceMilliseconds / 20 where output.exit == nil { try await loopSleep(milliseconds: 20) }
-    return Outcome(
-      output: String(decoding: output.bytes, as: UTF8.self), isRunning: output.exit == nil,
-      hasFailed: output.exit ?? .code(0) != .code(0))
+    return output.outcome
   }
 
   @LoopActor
   private final class Output {
+    let command: String
     var bytes: [UInt8] = []
     var exit: ChildExit?
+
+    init(command: String) { self.command = command }
+
+    var outcome: Outcome {
+      Outcome(
+        command: command, output: String(decoding: bytes, as: UTF8.self), isRunning: exit == nil,
+        hasFailed: exit ?? .code(0) != .code(0))
+    }
+  }
+
+  private func arguments(_ request: ConsoleRequest) throws -> [String] {
+    let readsOnlyBackups = request["action"] == "backup" && ["list", "verify"].contains(request["verb"])
+    return try words(request) + (readsOnlyBackups ? [] : location)
   }
 
   private var location: [String] {
@@ -69,26 +96,30 @@ final class ConsoleActions {
     ]
   }
 
-  /// Nothing of a request becomes a word, except numbers.
+  /// Of a request, only numbers, known names and the value of `--reason=` become words.
   private func words(_ request: ConsoleRequest) throws -> [String] {
     let action = request["action"] ?? ""
-    // It starts processes and makes certificates, which the meta nodes cannot check.
-    let roles: AccessRoles = action == "add-shard" ? .admin : [.admin, .operator]
+    // The meta nodes cannot check who starts processes, makes certificates or reads the backups.
+    let roles: AccessRoles = ["add-shard", "backup", "drop-slot"].contains(action) ? .admin : [.admin, .operator]
     guard roles.contains(AccessRoles(request.role)) else {
       throw ConsoleRefusal(403, "\(request.name) is a \(request.role.rawValue); that is for \(roles.text).")
     }
+    guard request["reason"]?.utf8.contains(where: { $0 < 32 }) != true else {
+      throw ConsoleRefusal(400, "A reason must be one line of text.")
+    }
+    let reason = request["reason"].map { ["--reason=\($0)"] } ?? []
     switch action {
     case "move":
       let (table, name) = try table(request)
       let group = table.options["tablegroup"].map { ["--group=\($0)"] } ?? []
       let piece = try (request.number("piece") as UInt64?).map { ["--piece", "\($0)"] } ?? []
       return ["table", "move", name, "--to", "\(try request.required("to") as UInt32)"] + group + piece
-        + (request["keep"] == nil ? [] : ["--keep-source"]) + ["--no-wait"]
+        + (request["keep"] == nil ? [] : ["--keep-source"]) + reason + ["--no-wait"]
     case "split":
       return [
         "table", "split", try table(request).name, "--into", "\(try request.required("into") as Int)", "--spread",
-      ]
-    case "merge": return ["table", "merge", try table(request).name]
+      ] + reason
+    case "merge": return ["table", "merge", try table(request).name] + reason
     case "pause", "resume", "abort", "reverse", "complete":
       return [
         "migration", action,
@@ -96,6 +127,21 @@ final class ConsoleActions {
       ]
     case "rebalance": return ["rebalance", "--apply", "--no-wait"]
     case "add-shard": return ["shard", "add"]
+    case "switch-leader":
+      let group =
+        try (request.number("shard") as UInt32?).map { ["shard", "transfer", "\($0)"] } ?? ["meta", "transfer"]
+      return group + ["--to", "\(try request.required("to") as UInt64)"]
+    case "drop-slot": return ["slot", "drop", try request.choice("slot", among: client.image.streams.slots.keys)]
+    case "import":
+      let verb = try request.choice("verb", among: ["pause", "resume", "cut", "abort", "reverse", "finish"])
+      return ["import", verb, try request.choice("import", among: client.image.streams.imports.keys)]
+    case "backup":
+      guard canBackUp, let backupFile else {
+        throw ConsoleRefusal(404, "The console does not know where backups are kept. Start it with --backup-config.")
+      }
+      return [
+        "backup", try request.choice("verb", among: ["create", "archive", "list", "verify"]), "--config", backupFile,
+      ]
     default: throw ConsoleRefusal(400, "There is no action '\(action)'.")
     }
   }

@@ -43,6 +43,13 @@ struct ConsoleRequest {
     return number
   }
 
+  func choice(_ name: String, among known: some Sequence<String>) throws(ConsoleRefusal) -> String {
+    guard let found = known.first(where: { $0 == self[name] }) else {
+      throw ConsoleRefusal(404, "There is no \(name) '\(self[name] ?? "")'.")
+    }
+    return found
+  }
+
   func required<Number: FixedWidthInteger>(_ name: String) throws(ConsoleRefusal) -> Number {
     guard let number: Number = try number(name) else { throw ConsoleRefusal(400, "'\(name)' is missing.") }
     return number

@@ -27,18 +27,23 @@ package final class ConsoleServer {
   private let client: MetadataClient
   private let timeline: Timeline
   private let watch: ClusterWatch
+  private let recorder: LoadRecorder
   private let actions: ConsoleActions
   private var server: HTTPServer?
 
   /// - Parameter directory: the cluster's, if this machine has it.
-  package init(_ client: MetadataClient, directory: String?, at endpoint: Endpoint, tls: TLSConfiguration?) throws {
+  /// - Parameter backupFile: the options of `kunlog backup`; nil: `backup.toml` in the directory.
+  package init(
+    _ client: MetadataClient, directory: String?, backupFile: String? = nil, at endpoint: Endpoint,
+    tls: TLSConfiguration?
+  ) throws {
     guard let own = client.configuration.tls else {
       throw CommandFailure(description: "The console needs a cluster with TLS.")
     }
     self.client = client
-    (timeline, watch, actions) = (
-      Timeline(client), ClusterWatch(client, tls: own), ConsoleActions(client, directory: directory)
-    )
+    (timeline, watch) = (Timeline(client), ClusterWatch(client, tls: own))
+    actions = ConsoleActions(client, directory: directory, backupFile: backupFile)
+    recorder = LoadRecorder(client, watch.channels)
     var limits = HTTPServer.Limits()
     limits.connections = 128
     do {
@@ -53,10 +58,12 @@ package final class ConsoleServer {
     }
     let host = endpoint.host.contains(":") ? "[\(endpoint.host)]" : endpoint.host
     address = "\(tls == nil ? "http" : "https")://\(host):\(server?.port ?? 0)/"
+    recorder.start()
   }
 
   package func close() {
     server?.close()
+    recorder.stop()
     watch.close()
   }
 
@@ -105,9 +112,14 @@ package final class ConsoleServer {
     case "difference":
       return try await DifferencePage(from: timeline.image(at: request.number("from") ?? 0), to: image())
     case "proof": return try await ProofPage(request, client)
-    case "moves": return MovesPage(try await image())
+    case "moves": return MovesPage(try await image(), timeline)
     case "plan": return try await PlanPage(watch.measured(), client.image)
-    case "work": return await WorkPage(request, try await image(), await live(.statements), client)
+    case "work": return try await WorkPage(request, recorder, watch, client.image)
+    case "sessions": return await SessionsPage(request, client.image, watch)
+    case "backups":
+      var page = await BackupsPage(request, try await image(), await live(.nodes), actions, client)
+      if at == nil { page.archiveAgeSeconds = recorder.archiveAgeSeconds }
+      return page
     case "command": return ["command": try actions.text(request)]
     case "run": return try await actions.run(request)
     default: throw ConsoleRefusal(404, "There is no such page.")

@@ -69,6 +69,8 @@ struct RecordView: Encodable {
   var hash: String
   var events: [Line]
   var moreEvents: Int
+  /// The migrations that it plans or advances.
+  var migrations: [UInt64]
 
   init(_ found: FoundRecord) {
     let whole = found.record
@@ -76,6 +78,9 @@ struct RecordView: Encodable {
       whole.index, whole.timeMicroseconds / 1000, whole.principal, whole.cause
     )
     (notes, statement, hash) = (found.notes, found.statements, "\(whole.hash)")
+    migrations = whole.events.compactMap {
+      if case .migration(let event) = $0 { event.migrationID.rawValue } else { nil }
+    }
     let shown = found.events.filter { whole.events[$0.ordinal].statement == nil }
     moreEvents = max(0, shown.count - Self.maximumLines)
     events = shown.prefix(Self.maximumLines).map {

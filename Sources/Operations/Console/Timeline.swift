@@ -99,6 +99,9 @@ final class Timeline {
     return low
   }
 
+  /// nil if the record is not loaded.
+  func step(at index: UInt64) -> Step? { steps[..<count(through: index)].last.flatMap { $0.index == index ? $0 : nil } }
+
   /// - Parameter index: nil: the present.
   func image(at index: UInt64?) async throws -> Image {
     guard let index, index != client.image.index else { return client.image }

@@ -16,7 +16,7 @@ from .clusters import find_kunlog
 from .common import Failure, progress, run
 from .postgresql import Database
 from .sharded import Kunlog, quick_start
-from .usage import processor_seconds
+from .usage import processes
 from .watch import ROOT
 
 WATCHED_SECONDS = 30
@@ -26,6 +26,7 @@ def add_arguments(commands) -> None:
     console = commands.add_parser("console", help="the console with a large catalog and a long log")
     console.add_argument("--tables", type=int, default=10_000, help="(10,000)")
     console.add_argument("--records", type=int, default=1_000_000, help="(1,000,000)")
+    console.add_argument("--rest", action="store_true", help="only the processor time of a new cluster without work")
     console.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     console.add_argument("--scratch", default="/var/tmp", help="where the cluster lives (/var/tmp)")
     console.set_defaults(run=benchmark)
@@ -67,10 +68,37 @@ def timed(name: str, rounds: int, work: Callable[[int], object]) -> None:
 
 
 def cores(data: str) -> float:
-    """Of all nodes."""
-    before = sum(processor_seconds(data).values())
+    """Of the supervisor, which serves the console, and of all nodes with their loops."""
+
+    def nanoseconds(process: Path) -> int:
+        tasks = list(process.glob("task/*"))
+        children = [Path("/proc", pid) for task in tasks for pid in (task / "children").read_text().split()]
+        return sum(int((task / "schedstat").read_text().split()[0]) for task in tasks) + sum(map(nanoseconds, children))
+
+    supervisor = processes(data)["supervisor"]
+    before = nanoseconds(supervisor)
     time.sleep(WATCHED_SECONDS)
-    return (sum(processor_seconds(data).values()) - before) / WATCHED_SECONDS
+    return (nanoseconds(supervisor) - before) / 1e9 / WATCHED_SECONDS
+
+
+def rest(data: str) -> None:
+    from playwright.sync_api import sync_playwright
+
+    address, token = (Path(data, name).read_text() for name in ("run/console", "console.token"))
+    time.sleep(10)
+    print(f"without a browser: {cores(data):.2%} of a core", flush=True)
+    with sync_playwright() as playwright:
+        page = playwright.chromium.launch(executable_path="/usr/bin/chromium").new_page()
+        page.goto(f"{address}#token={token}")
+        for name in "Cluster", "Work":
+            page.get_by_role("link", name=name, exact=True).click()
+            time.sleep(3)
+            print(f"with the {name} page open: {cores(data):.2%} of a core", flush=True)
+
+
+def in_browser(*arguments: str) -> None:
+    python = run([str(Path(ROOT, "tools/python-environment"))], timeout=600).strip()
+    subprocess.run([python, "-B", "-m", __name__, *arguments], cwd=Path(ROOT, "tools"), check=True)
 
 
 def browse(data: str, tables: list[str]) -> None:
@@ -97,7 +125,7 @@ def browse(data: str, tables: list[str]) -> None:
         timed("step of the slider", 30, slide)
         timed("object with its history", 10, lambda number: show(f"#/object?id={tables[number]}", f"({tables[number]})"))
         timed("list of tables", 1, lambda _: show("#/objects", "public.catalog_"))
-        for place, text in ("cluster", "Shard 2"), ("work", "Sessions"):
+        for place, text in ("cluster", "Shard 2"), ("work", "by total time"):
             # The manager verifies replicas from time to time. So each figure is the lowest of three.
             rounds = []
             for _ in range(3):
@@ -116,6 +144,9 @@ def benchmark(arguments: argparse.Namespace) -> None:
         tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as name,
         quick_start(program, name) as (data, port),
     ):
+        if arguments.rest:
+            in_browser(data)
+            return
         kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
         progress("notes …")
         add_notes(program, data, arguments.records // 2)
@@ -129,9 +160,11 @@ def benchmark(arguments: argparse.Namespace) -> None:
             query = f"SELECT count(payload) FROM kunlog.history WHERE {condition}"
             timed(f"kunlog.history where {condition}", 5, lambda _, query=query: kunlog.query(query))  # type: ignore[misc]
         tables = [kunlog.query(f"SELECT 'catalog_{number * step + 1}'::regclass::oid") for number in range(10)]
-        python = run([str(Path(ROOT, "tools/python-environment"))], timeout=600).strip()
-        subprocess.run([python, "-B", "-m", __name__, data, *tables], cwd=Path(ROOT, "tools"), check=True)
+        in_browser(data, *tables)
 
 
 if __name__ == "__main__":
-    browse(sys.argv[1], sys.argv[2:])
+    if sys.argv[2:]:
+        browse(sys.argv[1], sys.argv[2:])
+    else:
+        rest(sys.argv[1])

@@ -18,6 +18,15 @@ function nodes(members) {
   }));
 }
 
+/** Without `shard`, the group is that of the metadata log. */
+function switchButton(members, shard) {
+  const followers = members.filter((node) => node.group_role === "follower");
+  const choice = () => h("label", "New leader", h("select", { name: "to" }, followers.map((node) => h("option", { value: node.id }, node.name))));
+  const question = `Switch the leader of ${shard ? `shard ${shard}` : "the metadata log"}?`;
+  const button = followers.length > 0 && action("Switch leader", question, { action: "switch-leader", shard, to: followers[0].id }, choice);
+  return h("div.row.small", { hidden: !button }, button);
+}
+
 function shardCard(shard, report, largest) {
   const known = report.shards.find((other) => other.id === shard.id);
   const tablets = shard.tablets.map((tablet) =>
@@ -27,6 +36,7 @@ function shardCard(shard, report, largest) {
         tablet.is_moving && tag("moving", "warn"),
         h("span.soft.number", [tablet.per_second >= 0.1 && rate(tablet.per_second), size(tablet.size_bytes)].filter(Boolean).join(" · "))),
       tablet.size_bytes != null && meter(tablet.size_bytes / largest)));
+  const members = report.nodes.filter((node) => node.shard === shard.id);
   const more = (known?.tablets ?? 0) - tablets.length;
   return h("article.card.stack", { "data-shard": shard.id },
     h("div.row",
@@ -34,7 +44,8 @@ function shardCard(shard, report, largest) {
       known && known.class !== "hot" && tag(known.class),
       shard.is_draining && tag("draining", "warn"),
       shard.size_bytes != null && h("span.soft.number", `${size(shard.size_bytes)} · ${size(shard.free_bytes)} free`)),
-    nodes(report.nodes.filter((node) => node.shard === shard.id)),
+    nodes(members),
+    switchButton(members, shard.id),
     h("ul.tablets", tablets, tablets.length === 0 && h("li.soft", "No tables."),
       more > 0 && h("li.soft", h("a", { href: address("objects") }, `and ${count(more, "more tablet")}`))));
 }
@@ -46,12 +57,13 @@ export const cluster = {
   show({ report, advice, shards, tables, moves }, { at }) {
     const largest = Math.max(1, ...shards.flatMap((shard) => shard.tablets.map((tablet) => tablet.size_bytes ?? 0)));
     const problems = [...report.outages.map((text) => notice("bad", text)), ...[...advice, ...report.warnings].map((text) => notice("warn", text))];
-    const group = (title, role) => h("article.card.stack", h("h3", title), nodes(report.nodes.filter((node) => node.role === role)));
+    const members = (role) => report.nodes.filter((node) => node.role === role);
+    const group = (title, role) => h("article.card.stack", h("h3", title), nodes(members(role)), switchButton(members(role)));
     const facts = [count(report.nodes.length, "node"), count(shards.length, "shard"), count(tables, "table"), moves && `${count(moves, "operation")} in progress`];
     const health = report.outages.length ? "The cluster is partly unavailable" : problems.length ? "The cluster is degraded" : "All is well";
     const title = at ? `The cluster at record ${at}` : health;
     return [
-      heading(title, facts.filter(Boolean).join(" · ") + (at ? " · leaders, sizes and load are not recorded for past times" : ""),
+      heading(title, facts.filter(Boolean).join(" · ") + (at ? " · leaders and the tables' sizes are not recorded for past times" : ""),
         session.head.role === "admin" && action("Add a shard", "Add a shard of three replicas?", { action: "add-shard" })),
       h("div.stack", { hidden: problems.length === 0 }, problems),
       section("Shards", shards.length ? h("div.columns", shards.map((shard) => shardCard(shard, report, largest))) : empty("No shards yet.")),

@@ -39,7 +39,7 @@ function morph(old, fresh) {
     else if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   }
   if (hasNewValue) old.value = fresh.getAttribute("value") ?? "";
-  for (const handler of ["onclick", "oninput", "onsubmit"]) old[handler] = fresh[handler];
+  for (const handler of ["onclick", "oninput", "onsubmit", "onpointerdown", "onpointermove", "onpointerup", "onpointerleave"]) old[handler] = fresh[handler];
   update(old, [...fresh.childNodes]);
 }
 
@@ -54,10 +54,13 @@ export function size(bytes) {
 
 export function duration(milliseconds) {
   if (milliseconds < 1000) return `${Number(milliseconds.toPrecision(3))} ms`;
+  if (milliseconds >= 7_200_000) return `${Math.round(milliseconds / 3_600_000)} h`;
   return milliseconds < 120_000 ? `${Number((milliseconds / 1000).toPrecision(2))} s` : `${Math.round(milliseconds / 60_000)} min`;
 }
 
 export const time = (milliseconds) => `${new Date(milliseconds).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+export const clock = (milliseconds) => time(milliseconds).slice(11, 19);
+export const figure = (text) => h("span.number", text);
 export const tag = (text, tone = "") => h(`span.tag.${tone}`, text);
 export const empty = (text) => h("p.empty", text);
 export const notice = (tone, ...text) => h(`p.notice.${tone}`, { role: tone === "bad" ? "alert" : null }, text);

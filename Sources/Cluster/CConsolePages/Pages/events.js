@@ -1,4 +1,4 @@
-import { address, ask, field, filters, here, objectLink } from "./api.js";
+import { address, ask, field, filters, here, objectLink, route } from "./api.js";
 import { count, empty, fields, h, heading, notice, section, tag, time } from "./dom.js";
 import { checkProof } from "./proof.js";
 
@@ -11,10 +11,27 @@ function eventLine({ kind, text, object_kind, object_id, object_name }) {
   return h("p.event", object_kind ? h(`a.tag.${tone(kind)}`, link, kind) : tag(kind, tone(kind)), ofMigration ? text.replace(/^\d+/, "migration $&:").replace(/:$|(?<=:):/, "") : text);
 }
 
+/** Puts the later records of a move into `steps` of the record that has planned it, if that one is in the list. */
+function folded(all) {
+  const [rows, plans] = [[], new Map()];
+  for (const record of all.toReversed()) {
+    const isPlan = record.events.some((event) => event.kind === "MigrationPlanned");
+    const plan = !isPlan && !record.statement && plans.get(record.migrations[0]);
+    if (plan) plan.steps.push(record);
+    else rows.unshift({ ...record, steps: [] });
+    if (isPlan) for (const id of record.migrations) plans.set(id, rows[0]);
+  }
+  return rows;
+}
+
+const steps = (all) => h("details",
+  h("summary.soft", `${count(all.length, "later step")}, the last at ${time(all.at(-1).time_milliseconds)}: ${all.at(-1).events[0]?.kind}`),
+  records(all, route().parameters.at));
+
 /** Records after the moment `at` are marked. */
 export function records(all, at) {
   if (all.length === 0) return empty("No records.");
-  return h("ol.card.records", all.map((record) =>
+  return h("ol.card.records", folded(all).map((record) =>
     h(`li.${record.record > Number(at) ? "later" : ""}`, { "data-key": record.record },
       h("div",
         h("p", h("a.number", { href: here({ at: record.record }), title: "Show the cluster as it was then" }, h("strong", `Record ${record.record}`)),
@@ -24,6 +41,7 @@ export function records(all, at) {
       h("div.stack",
         record.statement && h("pre", record.statement),
         record.events.map(eventLine),
+        record.steps.length > 0 && steps(record.steps),
         record.more_events > 0 && h("p.soft", `and ${count(record.more_events, "more event")}`),
         record.cause && h("p.soft", "Caused by ", recordLink(record.cause)),
         record.notes.map((note) => h("p.soft", "See the note in ", recordLink(note)))))));

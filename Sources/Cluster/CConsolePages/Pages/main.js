@@ -1,15 +1,17 @@
 // The login, the header with its slider, and the loop that keeps the page up to date.
 import { LoginNeeded, address, ask, here, route, session } from "./api.js";
+import { backups } from "./backups.js";
 import { cluster } from "./cluster.js";
 import { count, empty, h, notice, time, update } from "./dom.js";
 import { compare, events } from "./events.js";
 import { moves } from "./moves.js";
 import { object, objects } from "./objects.js";
+import { sessions } from "./sessions.js";
 import { work } from "./work.js";
 
 // `load` gets a page's data, and `show` its elements. A page with `every` is loaded again after so many milliseconds, and each one
 // when a definition, route or node has changed.
-const pages = { cluster, objects, object, events, moves, work, compare };
+const pages = { cluster, work, sessions, objects, object, moves, backups, events, compare };
 const [top, main] = ["top", "page"].map((id) => document.getElementById(id));
 let shown = { hash: null };
 /** The slider's position while its record is asked for. */
@@ -54,7 +56,7 @@ function timeBar({ steps, moment, index, is_loading }) {
       h("button", { "aria-label": "Later change", disabled: !moment, onclick: () => slide(step + 1) }, "→"),
       h("input", { type: "range", min: 1, max: Math.max(1, steps), value: step, oninput, "aria-label": "Moment in the history",
         "aria-valuetext": moment ? `record ${moment.record}` : "now" }),
-      h("button", { disabled: !moment, onclick: () => (location.hash = here({ at: null })) }, "Now"),
+      h("button", { disabled: !moment, onclick: () => (location.hash = here({ at: null, period: null })) }, "Now"),
       h("p.soft", label)));
 }
 
@@ -76,7 +78,7 @@ async function load() {
     const step = sliding;
     const answer = await ask("head", { step });
     known = step < answer.steps ? answer : null;
-    history.replaceState(null, "", here({ at: known?.moment.record }));
+    history.replaceState(null, "", here({ at: known?.moment.record, period: null }));
     if (sliding === step) sliding = null;
   }
   const [hash, { page: name, parameters }] = [location.hash, route()];

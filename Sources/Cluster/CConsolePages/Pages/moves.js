@@ -1,15 +1,16 @@
-import { action, ask, objectLink, session } from "./api.js";
-import { count, dialog, duration, empty, h, heading, meter, notice, section, size, table, tag } from "./dom.js";
+import { action, address, ask, objectLink, session } from "./api.js";
+import { count, dialog, duration, empty, figure, h, heading, meter, notice, section, size, table, tag, time } from "./dom.js";
 
 const what = (move) => (move.reshaping ? `${move.reshaping}${move.source === move.target ? "" : `, to shard ${move.target}`}` : `shard ${move.source} → ${move.target}`);
 const outcome = (state) => tag(state, state === "completed" ? "good" : "warn");
+const requested = (origin) => h("p.soft", origin && `Requested by ${origin.principal} at ${time(origin.time_milliseconds)}`);
 
 function buttons(name, isPaused, target, hasWayBack) {
   const button = (label) => action(label, `${label} ${name}?`, { action: label.toLowerCase(), ...target });
   return h("div.row", hasWayBack ? [button("Complete"), button("Reverse")] : [button(isPaused ? "Resume" : "Pause"), button("Abort")]);
 }
 
-function moveCard(move, steps) {
+function moveCard(move, steps, origins) {
   const reached = move.state === "routed" ? steps.length : steps.indexOf(move.state);
   const facts = [`${move.percent} %`, move.total_bytes && `${size(move.bytes)} of ${size(move.total_bytes)}`,
     move.bytes_per_second && `${size(move.bytes_per_second)}/s`, move.seconds_left && `${duration(move.seconds_left * 1000)} left`, move.reason, move.remark,
@@ -20,24 +21,36 @@ function moveCard(move, steps) {
       : steps.map((step, place) => h("li", { "aria-current": place === reached && "step" }, tag(step, place <= reached ? "good" : "")))),
     meter(move.percent / 100),
     h("p.soft", facts.filter(Boolean).join(" · ")),
+    requested(origins[move.started_index]),
     buttons(`migration ${move.id}`, move.is_paused, { migration: move.id }, !!move.way_back));
 }
 
-function changeCard(change) {
+function changeCard(change, origins) {
   return h("article.card.stack", { "data-key": `s${change.id}` },
     h("div.row", h("h3.grow", change.table ?? "a dropped table"), tag(change.state, change.is_paused ? "warn" : "")),
     h("pre", change.statement),
     meter(change.percent / 100),
     h("p.soft", [`${change.percent} % of ${count(change.rows, "row")}`, change.remark].filter(Boolean).join(" · ")),
+    requested(origins[change.started_index]),
     buttons(`schema change ${change.id}`, change.is_paused, { change: change.id }));
 }
 
-function importCard(one) {
-  return h("article.card.stack", { "data-key": `i${one.name}` },
-    h("div.row", h("h3", one.database), h("span.soft.grow", `import from ${one.source}`), tag(one.state), one.is_paused && tag("paused", "warn")),
-    meter(one.percent / 100),
-    h("p.soft", one.summary),
-    one.problem && notice("bad", one.problem));
+/** One row for all migrations that one record has planned, such as those of a table's pieces or of a group. */
+function endedRow(group, origins) {
+  const distinct = (read) => [...new Set(group.map(read))].filter(Boolean);
+  const [start, end] = [group[0].started_index, Math.max(...group.map((it) => it.changed_index))].map((index) => origins[index]);
+  const tables = [...new Map(group.map((it) => [it.table ?? "a dropped table", it]))];
+  return [
+    h("a.number", { href: address("work", { at: group[0].started_index }), title: "Show the load at that time" },
+      start ? time(start.time_milliseconds) : `record ${group[0].started_index}`),
+    [tables.slice(0, 3).map(([name, it]) => h("p.number", it.statement ? name : objectLink("migration", it.id, name))),
+      tables.length > 3 && h("p.soft", `and ${count(tables.length - 3, "more table")}`)],
+    group[0].statement ? h("code", group[0].statement) : [distinct(what).join("; "), group.length > 1 && h("p.soft", count(group.length, "tablet"))],
+    figure(start && end && duration(Math.max(0, end.time_milliseconds - start.time_milliseconds))),
+    start?.principal,
+    distinct((it) => it.reason).slice(0, 3).join("; ") || h("span.soft", "none given"),
+    [distinct((it) => it.state).map(outcome), h("p.soft", distinct((it) => it.remark)[0])],
+  ];
 }
 
 async function showPlan() {
@@ -63,19 +76,19 @@ export const moves = {
   title: "Moves",
   every: 1000,
   load: ({ at }) => ask("moves", { at }),
-  show({ migrations, schema_changes, imports, open_migrations, open_schema_changes, steps, automatic }, { at }) {
-    const open = [...migrations.slice(0, open_migrations).map((move) => moveCard(move, steps)), ...schema_changes.slice(0, open_schema_changes).map(changeCard),
-      ...imports.filter((one) => !one.has_ended).map(importCard)];
+  show({ migrations, schema_changes, origins, open_migrations, open_schema_changes, steps, automatic }, { at }) {
+    const open = [...migrations.slice(0, open_migrations).map((move) => moveCard(move, steps, origins)),
+      ...schema_changes.slice(0, open_schema_changes).map((change) => changeCard(change, origins))];
     const ended = [
-      ...migrations.slice(open_migrations).map((move) => [move, objectLink("migration", move.id, move.table ?? "a dropped table"), what(move)]),
-      ...schema_changes.slice(open_schema_changes).map((change) => [change, change.table ?? "a dropped table", h("code", change.statement)]),
-    ].sort(([one], [other]) => other.changed_index - one.changed_index);
+      ...Map.groupBy(migrations.slice(open_migrations), (move) => move.started_index).values(),
+      ...schema_changes.slice(open_schema_changes).map((change) => [change]),
+    ].sort(([one], [other]) => other.started_index - one.started_index);
     return [
       heading("Moves, splits and schema changes", `Automatic rebalancing is ${automatic === "needed" ? "on for large or busy tables" : automatic}.`,
         !at && h("button", { onclick: showPlan }, "Rebalancer's plan…")),
       section("In progress", open.length ? h("div.columns", open) : empty("Nothing is in progress. To move or split a table, open it on the Objects page.")),
-      section("Finished", ended.length === 0 ? empty("None yet.") : table("Finished", ["Table", "Operation", "Outcome", "Record", "Details"],
-        ended.map(([it, name, text]) => [name, text, outcome(it.state), it.changed_index, h("span.soft", it.remark || it.reason)]))),
+      section("Finished", ended.length === 0 ? empty("None yet.") : table("Finished", ["Began", "Table", "Operation", "Took", "Requester", "Reason", "Outcome"],
+        ended.map((group) => endedRow(group, origins)))),
     ];
   },
 };

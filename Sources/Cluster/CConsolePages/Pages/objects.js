@@ -1,5 +1,5 @@
 import { action, address, ask, field, filters, here, objectLink } from "./api.js";
-import { count, empty, fields, h, heading, notice, rate, section, size, table, tag } from "./dom.js";
+import { count, empty, fields, figure, h, heading, notice, rate, section, size, table, tag } from "./dom.js";
 import { records } from "./events.js";
 
 const KINDS = { table: "tables", view: "views", index: "indexes", sequence: "sequences", function: "functions", type: "types",
@@ -7,7 +7,7 @@ const KINDS = { table: "tables", view: "views", index: "indexes", sequence: "seq
   extension: "extensions", schema: "schemas", database: "databases", role: "roles", setting: "settings",
   publication: "publications", slot: "slots", import: "imports" };
 const PAGE = 50;
-const figure = (text) => h("span.number", text);
+const reason = () => h("label", "Reason, for the log", h("input", { name: "reason", maxlength: 200 }));
 
 export const objects = {
   title: "Objects",
@@ -38,6 +38,7 @@ function moveButton(name, parameters, from, shards) {
   const targets = shards.filter((shard) => !from.every((other) => other === shard));
   return targets.length > 0 && action("Move", `Move ${name}?`, { action: "move", to: targets[0], ...parameters }, () => [
     h("label", "To shard", h("select", { name: "to" }, targets.map((shard) => h("option", shard)))),
+    reason(),
     h("label.check", h("input", { type: "checkbox", name: "keep" }), "Keep the source up to date, so that the move can be reversed")]);
 }
 
@@ -55,8 +56,8 @@ function tableButtons({ name, tablets, shards }, table) {
   const isOwn = tablets.every((tablet) => tablet.table_id === Number(table));
   return [
     moveButton(name, { table }, tablets.flatMap((tablet) => tablet.shards), shards),
-    isOwn && tablets.length === 1 && action("Split", `Split ${name} and its related tables, and spread the pieces over the shards?`, { action: "split", table, into: 2 }, pieces),
-    isOwn && tablets.length > 1 && action("Merge", `Merge the pieces of ${name}?`, { action: "merge", table })];
+    isOwn && tablets.length === 1 && action("Split", `Split ${name} and its related tables, and spread the pieces over the shards?`, { action: "split", table, into: 2 }, () => [pieces(), reason()]),
+    isOwn && tablets.length > 1 && action("Merge", `Merge the pieces of ${name}?`, { action: "merge", table }, reason)];
 }
 
 function fate({ fields, created_at, dropped_at, history }, at) {

@@ -1,65 +1,91 @@
-import { ask } from "./api.js";
-import { count, duration, empty, h, heading, notice, rate, section, table, tag, time } from "./dom.js";
-import { records } from "./events.js";
+import { address, ask, here, session } from "./api.js";
+import { clock, count, duration, empty, figure, h, heading, meter, notice, rate, section, size, table, tag, time } from "./dom.js";
+import { plots } from "./plot.js";
 
-/** Two series over time, from 0 to a round number. A line breaks where nothing was measured. */
-function plot(title, samples, series, format) {
-  const [end, last] = [samples.at(-1).time_milliseconds, samples.at(-1)];
-  const span = Math.max(30_000, end - samples[0].time_milliseconds);
-  const highest = Math.max(1, ...series.flatMap(([key]) => samples.map((sample) => sample[key] ?? 0)));
-  const top = [1, 2, 5, 10].map((factor) => factor * 10 ** Math.floor(Math.log10(highest))).find((bound) => bound >= highest);
-  const line = (key) => samples.map((sample, place) => {
-    const before = samples[place - 1];
-    const isJoined = before?.[key] != null && sample.time_milliseconds - before.time_milliseconds < 10_000;
-    return sample[key] == null ? "" : `${isJoined ? "L" : "M"}${100 - (100 * (end - sample.time_milliseconds)) / span} ${100 - (100 * sample[key]) / top}h0`;
-  }).join("");
-  const latest = series.map(([key, name], place) => [place > 0 && " ", tag(name, place ? "warn" : "good"), " ",
-    h("span.figure.number", last[key] == null ? "–" : format(last[key]))]);
-  return h("figure.card.stack",
-    h("figcaption", h("h3", title), h("p.row", latest)),
-    h("p.soft", format(top)),
-    h("svg.plot", { viewBox: "0 0 100 100", preserveAspectRatio: "none", role: "img", "aria-label": `${title} during ${duration(span)}` },
-      h("path.grid", { d: "M0 0H100M0 50H100M0 100H100" }), series.map(([key], place) => h(`path.${place ? "second" : ""}`, { d: line(key) }))),
-    h("p.row.spread.soft", h("span", `${duration(span)} ago`), h("span", "now")));
+const SPANS = { 5: "5 min", 30: "30 min", 60: "1 h", 360: "6 h", 1440: "24 h" };
+const decimal = (number) => number.toLocaleString("en", { maximumFractionDigits: number < 10 ? 2 : 0 });
+const percent = (share) => `${(share * 100).toFixed(share < 0.1 ? 1 : 0)} %`;
+const latency = (milliseconds) => (milliseconds > 10_000 ? "over 10 s" : duration(milliseconds));
+const optional = (value, format) => figure(value == null ? "–" : format(value));
+
+/** The period in the address, or else the minute around the slider's record. */
+function chosen({ period }) {
+  const moment = session.head.moment?.time_milliseconds;
+  return period?.split("-") ?? (moment && [moment - 30_000, moment + 30_000]);
 }
 
-function sessions({ sessions, session_count }) {
-  if (sessions.length === 0) return empty("No client is connected.");
-  const rows = sessions.map((it) => [
-    h("span.number", it.pid), [it.user, h("p.soft", it.application)],
-    it.waits_for.length ? tag(`waits for ${it.waits_for.join(", ")}`, "warn") : tag(it.state, it.state === "active" ? "good" : ""),
-    h("span.number", duration(it.milliseconds)), h("code", it.statement)]);
-  return [table("Sessions", ["Process", "User", "State", "Duration", "Statement"], rows),
-    session_count > rows.length && h("p.soft", `and ${count(session_count - rows.length, "more session")}`)];
+function plotRows(node) {
+  const requests = (name, key) => [name, (loads) => (loads.node ?? loads.compute)?.[key]];
+  const roles = (key, names = ["storage", "meta", "compute", "manager"]) => (node ? ["node"] : names).map((role) => [node ?? role, (loads) => loads[role]?.[key]]);
+  const noun = node ? "Requests" : "Statements";
+  return [[
+    { title: `${noun} per second`, series: [requests("all", "rate"), requests("failed", "failed")], format: rate, least: 1 },
+    { title: "Latency (upper bound)", series: [requests("median", "median"), requests("p99", "p99")], format: latency, least: 1 },
+    { title: `${noun} in progress`, series: [requests("mean", "busy")], format: decimal, least: 0.1 },
+  ], [
+    { title: "Processor (of one core)", series: roles("cores"), format: percent, least: 0.1 },
+    { title: "Memory", series: roles("memory"), format: size, least: 1e6 },
+    { title: "Disk space used", series: roles("disk", ["storage", "meta"]), format: size, least: 1e6 },
+    { title: "Disk flush (mean)", series: roles("flush", ["storage", "meta"]), format: duration, least: 1 },
+  ]];
 }
 
-function slowStatement({ statement, milliseconds, user, time_milliseconds, plan }) {
-  return h("details.card", { "data-key": time_milliseconds },
-    h("summary", tag(duration(milliseconds), "warn"), " ", h("code", statement)),
-    h("div.stack", h("p.soft", `${user} · ${time(time_milliseconds)}`), h("pre", plan || "No plan is available: the statement has no plan, or the catalog changed while it ran.")));
+function ranking({ statements, statement_milliseconds, ranks_period }) {
+  if (!statements) return empty("Statements can contain data, so only admins see them.");
+  const rows = statements.map((it) => [
+    h("details", { "data-key": [it.user, it.database, it.query].join(" ") },
+      h("summary", h("code", it.query)),
+      h("div.stack", h("p.soft", `${it.user} in ${it.database} · ${count(it.rows, "row")}`),
+        it.plan ? h("pre", it.plan) : h("p.soft", "No plan was kept: the statement has none, is very long, or has taken little time."))),
+    [figure([duration(it.milliseconds), h("span.soft", ` ${percent(it.milliseconds / (statement_milliseconds || 1))}`)]), meter(it.milliseconds / statement_milliseconds)],
+    [figure(decimal(it.calls)), it.failures > 0 && h("p", tag(`${decimal(it.failures)} failed`, "bad"))],
+    figure(duration(it.milliseconds / it.calls)),
+    figure([decimal(it.requests), h("span.soft", ` · ${decimal(it.requests / it.calls)} a call`)])]);
+  return [
+    !ranks_period && notice("warn", "These totals cover all time since the compute nodes started. To rank a period, start the console with an admin's certificate or token."),
+    rows.length ? h("div.ranking", table("Statements", ["Statement and plan", "Total time", "Calls", "Mean", "Requests to shards"], rows))
+      : empty("No statement was recorded in this period.")];
+}
+
+function nodeTable({ nodes }) {
+  if (nodes.length === 0) return empty("Nothing was recorded in this period.");
+  const rows = nodes.toSorted((one, other) => (other.load?.cores ?? 0) - (one.load?.cores ?? 0)).map(({ name, load = {}, has_gaps }) => [
+    figure([h("a", { href: here({ node: name }), onclick: () => scrollTo(0, 0) }, name), " ", has_gaps && tag("gaps", "bad")]),
+    optional(load.cores, percent), optional(load.rate, rate), optional(load.p99, latency), optional(load.memory, size),
+    optional(load.disk, size), optional(load.free, size), optional(load.flush, duration)]);
+  return table("Nodes", ["Node", "Processor", "Requests", "p99", "Memory", "Disk used", "Disk free", "Disk flush"], rows);
+}
+
+function markTable({ marks, mark_count }) {
+  if (marks.length === 0) return empty("No event was recorded in this period.");
+  const rows = marks.map(({ time, text, record }) => [
+    figure(h("a", { href: here({ period: `${time - 30_000}-${time + 30_000}`, at: record }) }, clock(time))), text,
+    record && figure(h("a", { href: address("events", { to: record, at: null }) }, record))]);
+  return [table("Events", ["Time", "Event", "Record"], rows), mark_count > rows.length && h("p.soft", `and ${count(mark_count - rows.length, "more event")}`)];
 }
 
 export const work = {
   title: "Work",
-  every: 2500,
-  load: ({ at }) => ask("work", { at }),
-  show(page, { at }) {
-    const backups = section("Backups", page.backups.length ? records(page.backups) : empty("No backups are recorded. To take a backup: kunlog backup create"));
-    if (at) return [heading("Work", `At record ${at}`), notice("warn", "Throughput, sessions and statements are not recorded for past times."), backups];
-    const forAdmins = empty("Statements can contain data, so only admins see them.");
-    const transactions = page.transactions.map((it) => [h("code", it.gtid ?? it.transaction), tag(it.state, "warn"), duration(it.age_milliseconds),
-      it.shards.join(", "), h("code", it.waits_for.join(", "))]);
+  every: 5000,
+  load(parameters) {
+    const [from, to] = chosen(parameters) ?? [];
+    return ask("work", { from, to, minutes: parameters.minutes, node: parameters.node });
+  },
+  show(page, parameters) {
+    const [{ node, minutes = "30" }, [from, to], isChosen] = [parameters, page.period, !!chosen(parameters)];
+    const spans = Object.entries(SPANS).map(([value, label]) =>
+      h(`a.tag.${value === minutes ? "good" : ""}`, { href: here({ minutes: value }), "aria-current": value === minutes && "true" }, label));
     return [
-      heading("Work", "Rates are measured while a console is open."),
-      h("div", { hidden: page.silent.length === 0 }, notice("warn", `No answer from ${page.silent.join(", ")}.`)),
-      section("Statements", page.samples.length === 0 ? empty("Measuring…") : h("div.columns",
-        plot("Rate", page.samples, [["per_second", "all"], ["failed_per_second", "failed"]], rate),
-        plot("Latency (upper bound)", page.samples, [["median_milliseconds", "median"], ["p99_milliseconds", "p99"]], duration))),
-      section("Slow statements", page.slow?.length === 0 ? empty("No recent statement took 100 ms or more.") : page.slow?.map(slowStatement) ?? forAdmins.cloneNode(true)),
-      section("Sessions", page.sessions ? sessions(page) : forAdmins),
-      section("Waiting and in-doubt transactions",
-        transactions.length ? table("Transactions", ["Transaction", "State", "Age", "Shards", "Waits for"], transactions) : empty("None.")),
-      backups,
+      heading(`Work of ${node ?? "the cluster"}`, [`Until ${time(page.window[1])}. `, node && h("a", { href: here({ node: null }) }, "Show all nodes")],
+        h("nav.kinds.row", { "aria-label": "Length of the plots" }, spans)),
+      page.points.length ? plots(page, isChosen && page.period, plotRows(node))
+        : empty("Nothing was recorded for this time. The console measures every 10 seconds while it runs, and keeps one day."),
+      h("section",
+        h("div.row", h("h2.grow", `Statements of the cluster by total time${page.ranks_period ? `, ${clock(from)} to ${clock(to)}` : ""}`),
+          isChosen && h("a.button", { href: here({ period: null, at: null }) }, "Clear the period")),
+        ranking(page)),
+      section("Events in this period", markTable(page)),
+      section("Nodes in this period, busiest first", nodeTable(page)),
     ];
   },
 };

@@ -30,45 +30,127 @@ package nonisolated struct Kunlog_Operations_V1_DescribeRequest: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var withStatements: Bool = false
-
   package var withMetrics: Bool = false
+
+  package var withLoad: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 }
 
-package nonisolated struct Kunlog_Operations_V1_NodeDescription: Sendable {
+package nonisolated struct Kunlog_Operations_V1_NodeDescription: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// The first line of `kunlog --version`.
-  package var version: String = String()
+  package var version: String {
+    get {_storage._version}
+    set {_uniqueStorage()._version = newValue}
+  }
 
   /// host:port; empty if it serves no metrics.
-  package var metricsAddress: String = String()
+  package var metricsAddress: String {
+    get {_storage._metricsAddress}
+    set {_uniqueStorage()._metricsAddress = newValue}
+  }
 
   /// Empty if unknown.
-  package var zone: String = String()
+  package var zone: String {
+    get {_storage._zone}
+    set {_uniqueStorage()._zone = newValue}
+  }
 
   /// Its clock, since 1970.
-  package var timeMicroseconds: Int64 = 0
-
-  /// Of a compute node, if asked for. How many statements since its start have taken up to each bound; the last count is for the rest.
-  package var boundSeconds: [Double] = []
-
-  package var statements: [UInt64] = []
-
-  package var failedStatements: UInt64 = 0
+  package var timeMicroseconds: Int64 {
+    get {_storage._timeMicroseconds}
+    set {_uniqueStorage()._timeMicroseconds = newValue}
+  }
 
   /// Of a further loop of a compute node, if asked for: what its node adds to its own metrics, as Prometheus' text.
-  package var metrics: Data = Data()
+  package var metrics: Data {
+    get {_storage._metrics}
+    set {_uniqueStorage()._metrics = newValue}
+  }
+
+  /// If asked for. Older nodes send none.
+  package var load: Kunlog_Operations_V1_NodeLoad {
+    get {_storage._load ?? Kunlog_Operations_V1_NodeLoad()}
+    set {_uniqueStorage()._load = newValue}
+  }
+  /// Returns true if `load` has been explicitly set.
+  package var hasLoad: Bool {_storage._load != nil}
+  /// Clears the value of `load`. Subsequent reads from it will return its default value.
+  package mutating func clearLoad() {_uniqueStorage()._load = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// The metrics of one process that the console plots. Counters begin at the start of the process.
+package nonisolated struct Kunlog_Operations_V1_NodeLoad: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Since 1970. It changes when the counters start again.
+  package var startSeconds: Double = 0
+
+  /// A monotonic clock.
+  package var clockSeconds: Double = 0
+
+  /// Statements of a compute node, reads and writes of a storage node, appends of a meta node.
+  package var requests: Double = 0
+
+  package var failures: Double = 0
+
+  package var requestSeconds: Double = 0
+
+  /// Requests in each bucket of the metrics' histograms; not cumulative.
+  package var latencies: [UInt64] = []
+
+  package var processorSeconds: Double = 0
+
+  /// Calls of fdatasync on the log.
+  package var flushes: Double = 0
+
+  package var flushSeconds: Double = 0
+
+  package var memoryBytes: Double = 0
+
+  package var diskBytes: Double = 0
+
+  package var freeBytes: Double {
+    get {_freeBytes ?? 0}
+    set {_freeBytes = newValue}
+  }
+  /// Returns true if `freeBytes` has been explicitly set.
+  package var hasFreeBytes: Bool {self._freeBytes != nil}
+  /// Clears the value of `freeBytes`. Subsequent reads from it will return its default value.
+  package mutating func clearFreeBytes() {self._freeBytes = nil}
+
+  package var isLeader: Bool = false
+
+  /// Of a storage node whose log has been archived for a backup.
+  package var archiveAgeSeconds: Double {
+    get {_archiveAgeSeconds ?? 0}
+    set {_archiveAgeSeconds = newValue}
+  }
+  /// Returns true if `archiveAgeSeconds` has been explicitly set.
+  package var hasArchiveAgeSeconds: Bool {self._archiveAgeSeconds != nil}
+  /// Clears the value of `archiveAgeSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearArchiveAgeSeconds() {self._archiveAgeSeconds = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _freeBytes: Double? = nil
+  fileprivate var _archiveAgeSeconds: Double? = nil
 }
 
 package nonisolated struct Kunlog_Operations_V1_PodVolume: Sendable {
@@ -483,7 +565,88 @@ package nonisolated struct Kunlog_Operations_V1_ActivityRequest: Sendable {
   /// Asks for continuous views, once the node has reached this metadata index.
   package var viewsAt: UInt64 = 0
 
+  /// With one of these, the answer has only `rankings`.
+  package var ranking: Kunlog_Operations_V1_ActivityRequest.OneOf_Ranking? = nil
+
+  /// Ends the current period, and asks for the periods after the one with this id; for all that are kept if the id is unknown.
+  package var ranksAfter: UInt64 {
+    get {
+      if case .ranksAfter(let v)? = ranking {return v}
+      return 0
+    }
+    set {ranking = .ranksAfter(newValue)}
+  }
+
+  /// Asks for one ranking of the totals in pg_stat_statements.
+  package var ranksTotals: Bool {
+    get {
+      if case .ranksTotals(let v)? = ranking {return v}
+      return false
+    }
+    set {ranking = .ranksTotals(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// With one of these, the answer has only `rankings`.
+  package nonisolated enum OneOf_Ranking: Equatable, Sendable {
+    /// Ends the current period, and asks for the periods after the one with this id; for all that are kept if the id is unknown.
+    case ranksAfter(UInt64)
+    /// Asks for one ranking of the totals in pg_stat_statements.
+    case ranksTotals(Bool)
+
+  }
+
+  package init() {}
+}
+
+/// The statements of one loop that took the most time in a period. A statement counts when it ends.
+package nonisolated struct Kunlog_Operations_V1_StatementRanking: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var id: UInt64 = 0
+
+  /// How long ago the period began.
+  package var ageMilliseconds: UInt64 = 0
+
+  package var entries: [Kunlog_Operations_V1_StatementRanking.Entry] = []
+
+  /// Of all statements, also those that are not listed.
+  package var milliseconds: Double = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Entry: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var user: String = String()
+
+    package var database: String = String()
+
+    package var query: String = String()
+
+    /// With those that failed.
+    package var calls: UInt64 = 0
+
+    package var failures: UInt64 = 0
+
+    package var rows: UInt64 = 0
+
+    package var shardRequests: UInt64 = 0
+
+    package var milliseconds: Double = 0
+
+    /// Of a recent call, as EXPLAIN shows it; may be empty.
+    package var plan: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
 
   package init() {}
 }
@@ -508,11 +671,11 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
   /// Who waits for table locks at this node.
   package var lockWaits: [Kunlog_Operations_V1_NodeActivity.LockWait] = []
 
-  /// With the statements: the last ones that were slow.
-  package var slowStatements: [Kunlog_Operations_V1_NodeActivity.SlowStatement] = []
-
   /// Statements of clients, by the names of MySQL's SHOW STATUS.
   package var counters: Dictionary<String,UInt64> = [:]
+
+  /// The oldest first.
+  package var rankings: [Kunlog_Operations_V1_StatementRanking] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -759,29 +922,6 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
     fileprivate var _blocker: Kunlog_Operations_V1_SessionName? = nil
   }
 
-  package nonisolated struct SlowStatement: Sendable {
-    // SwiftProtobuf.Message conformance is added in an extension below. See the
-    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
-    // methods supported on all messages.
-
-    package var user: String = String()
-
-    package var database: String = String()
-
-    package var query: String = String()
-
-    package var start: Int64 = 0
-
-    package var milliseconds: Double = 0
-
-    /// As EXPLAIN shows it; empty if it has none.
-    package var plan: String = String()
-
-    package var unknownFields = SwiftProtobuf.UnknownStorage()
-
-    package init() {}
-  }
-
   package init() {}
 }
 
@@ -964,7 +1104,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.operations.v1"
 
 nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".DescribeRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{3}with_metrics\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{4}\u{2}with_metrics\0\u{3}with_load\0\u{c}\u{1}\u{1}")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -972,26 +1112,26 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularBoolField(value: &self.withStatements) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.withMetrics) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.withLoad) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if self.withStatements != false {
-      try visitor.visitSingularBoolField(value: self.withStatements, fieldNumber: 1)
-    }
     if self.withMetrics != false {
       try visitor.visitSingularBoolField(value: self.withMetrics, fieldNumber: 2)
+    }
+    if self.withLoad != false {
+      try visitor.visitSingularBoolField(value: self.withLoad, fieldNumber: 3)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_DescribeRequest, rhs: Kunlog_Operations_V1_DescribeRequest) -> Bool {
-    if lhs.withStatements != rhs.withStatements {return false}
     if lhs.withMetrics != rhs.withMetrics {return false}
+    if lhs.withLoad != rhs.withLoad {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -999,7 +1139,112 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeDescription"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{3}bound_seconds\0\u{1}statements\0\u{3}failed_statements\0\u{1}metrics\0\u{2}\u{8}zone\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{2}\u{4}metrics\0\u{1}load\0\u{2}\u{7}zone\0\u{c}\u{4}\u{3}")
+
+  fileprivate class _StorageClass {
+    var _version: String = String()
+    var _metricsAddress: String = String()
+    var _zone: String = String()
+    var _timeMicroseconds: Int64 = 0
+    var _metrics: Data = Data()
+    var _load: Kunlog_Operations_V1_NodeLoad? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _version = source._version
+      _metricsAddress = source._metricsAddress
+      _zone = source._zone
+      _timeMicroseconds = source._timeMicroseconds
+      _metrics = source._metrics
+      _load = source._load
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._version) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._metricsAddress) }()
+        case 3: try { try decoder.decodeSingularInt64Field(value: &_storage._timeMicroseconds) }()
+        case 7: try { try decoder.decodeSingularBytesField(value: &_storage._metrics) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._load) }()
+        case 15: try { try decoder.decodeSingularStringField(value: &_storage._zone) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._version.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._version, fieldNumber: 1)
+      }
+      if !_storage._metricsAddress.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._metricsAddress, fieldNumber: 2)
+      }
+      if _storage._timeMicroseconds != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._timeMicroseconds, fieldNumber: 3)
+      }
+      if !_storage._metrics.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._metrics, fieldNumber: 7)
+      }
+      try { if let v = _storage._load {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      if !_storage._zone.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._zone, fieldNumber: 15)
+      }
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeDescription, rhs: Kunlog_Operations_V1_NodeDescription) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._version != rhs_storage._version {return false}
+        if _storage._metricsAddress != rhs_storage._metricsAddress {return false}
+        if _storage._zone != rhs_storage._zone {return false}
+        if _storage._timeMicroseconds != rhs_storage._timeMicroseconds {return false}
+        if _storage._metrics != rhs_storage._metrics {return false}
+        if _storage._load != rhs_storage._load {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeLoad: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".NodeLoad"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}start_seconds\0\u{3}clock_seconds\0\u{1}requests\0\u{1}failures\0\u{3}request_seconds\0\u{1}latencies\0\u{3}processor_seconds\0\u{1}flushes\0\u{3}flush_seconds\0\u{3}memory_bytes\0\u{3}disk_bytes\0\u{3}free_bytes\0\u{3}is_leader\0\u{3}archive_age_seconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1007,56 +1252,90 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.version) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.metricsAddress) }()
-      case 3: try { try decoder.decodeSingularInt64Field(value: &self.timeMicroseconds) }()
-      case 4: try { try decoder.decodeRepeatedDoubleField(value: &self.boundSeconds) }()
-      case 5: try { try decoder.decodeRepeatedUInt64Field(value: &self.statements) }()
-      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.failedStatements) }()
-      case 7: try { try decoder.decodeSingularBytesField(value: &self.metrics) }()
-      case 15: try { try decoder.decodeSingularStringField(value: &self.zone) }()
+      case 1: try { try decoder.decodeSingularDoubleField(value: &self.startSeconds) }()
+      case 2: try { try decoder.decodeSingularDoubleField(value: &self.clockSeconds) }()
+      case 3: try { try decoder.decodeSingularDoubleField(value: &self.requests) }()
+      case 4: try { try decoder.decodeSingularDoubleField(value: &self.failures) }()
+      case 5: try { try decoder.decodeSingularDoubleField(value: &self.requestSeconds) }()
+      case 6: try { try decoder.decodeRepeatedUInt64Field(value: &self.latencies) }()
+      case 7: try { try decoder.decodeSingularDoubleField(value: &self.processorSeconds) }()
+      case 8: try { try decoder.decodeSingularDoubleField(value: &self.flushes) }()
+      case 9: try { try decoder.decodeSingularDoubleField(value: &self.flushSeconds) }()
+      case 10: try { try decoder.decodeSingularDoubleField(value: &self.memoryBytes) }()
+      case 11: try { try decoder.decodeSingularDoubleField(value: &self.diskBytes) }()
+      case 12: try { try decoder.decodeSingularDoubleField(value: &self._freeBytes) }()
+      case 13: try { try decoder.decodeSingularBoolField(value: &self.isLeader) }()
+      case 14: try { try decoder.decodeSingularDoubleField(value: &self._archiveAgeSeconds) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if !self.version.isEmpty {
-      try visitor.visitSingularStringField(value: self.version, fieldNumber: 1)
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.startSeconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.startSeconds, fieldNumber: 1)
     }
-    if !self.metricsAddress.isEmpty {
-      try visitor.visitSingularStringField(value: self.metricsAddress, fieldNumber: 2)
+    if self.clockSeconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.clockSeconds, fieldNumber: 2)
     }
-    if self.timeMicroseconds != 0 {
-      try visitor.visitSingularInt64Field(value: self.timeMicroseconds, fieldNumber: 3)
+    if self.requests.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.requests, fieldNumber: 3)
     }
-    if !self.boundSeconds.isEmpty {
-      try visitor.visitPackedDoubleField(value: self.boundSeconds, fieldNumber: 4)
+    if self.failures.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.failures, fieldNumber: 4)
     }
-    if !self.statements.isEmpty {
-      try visitor.visitPackedUInt64Field(value: self.statements, fieldNumber: 5)
+    if self.requestSeconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.requestSeconds, fieldNumber: 5)
     }
-    if self.failedStatements != 0 {
-      try visitor.visitSingularUInt64Field(value: self.failedStatements, fieldNumber: 6)
+    if !self.latencies.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.latencies, fieldNumber: 6)
     }
-    if !self.metrics.isEmpty {
-      try visitor.visitSingularBytesField(value: self.metrics, fieldNumber: 7)
+    if self.processorSeconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.processorSeconds, fieldNumber: 7)
     }
-    if !self.zone.isEmpty {
-      try visitor.visitSingularStringField(value: self.zone, fieldNumber: 15)
+    if self.flushes.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.flushes, fieldNumber: 8)
     }
+    if self.flushSeconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.flushSeconds, fieldNumber: 9)
+    }
+    if self.memoryBytes.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.memoryBytes, fieldNumber: 10)
+    }
+    if self.diskBytes.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.diskBytes, fieldNumber: 11)
+    }
+    try { if let v = self._freeBytes {
+      try visitor.visitSingularDoubleField(value: v, fieldNumber: 12)
+    } }()
+    if self.isLeader != false {
+      try visitor.visitSingularBoolField(value: self.isLeader, fieldNumber: 13)
+    }
+    try { if let v = self._archiveAgeSeconds {
+      try visitor.visitSingularDoubleField(value: v, fieldNumber: 14)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  package static func ==(lhs: Kunlog_Operations_V1_NodeDescription, rhs: Kunlog_Operations_V1_NodeDescription) -> Bool {
-    if lhs.version != rhs.version {return false}
-    if lhs.metricsAddress != rhs.metricsAddress {return false}
-    if lhs.zone != rhs.zone {return false}
-    if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
-    if lhs.boundSeconds != rhs.boundSeconds {return false}
-    if lhs.statements != rhs.statements {return false}
-    if lhs.failedStatements != rhs.failedStatements {return false}
-    if lhs.metrics != rhs.metrics {return false}
+  package static func ==(lhs: Kunlog_Operations_V1_NodeLoad, rhs: Kunlog_Operations_V1_NodeLoad) -> Bool {
+    if lhs.startSeconds != rhs.startSeconds {return false}
+    if lhs.clockSeconds != rhs.clockSeconds {return false}
+    if lhs.requests != rhs.requests {return false}
+    if lhs.failures != rhs.failures {return false}
+    if lhs.requestSeconds != rhs.requestSeconds {return false}
+    if lhs.latencies != rhs.latencies {return false}
+    if lhs.processorSeconds != rhs.processorSeconds {return false}
+    if lhs.flushes != rhs.flushes {return false}
+    if lhs.flushSeconds != rhs.flushSeconds {return false}
+    if lhs.memoryBytes != rhs.memoryBytes {return false}
+    if lhs.diskBytes != rhs.diskBytes {return false}
+    if lhs._freeBytes != rhs._freeBytes {return false}
+    if lhs.isLeader != rhs.isLeader {return false}
+    if lhs._archiveAgeSeconds != rhs._archiveAgeSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1866,7 +2145,7 @@ nonisolated extension Kunlog_Operations_V1_JoinRequest: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ActivityRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{1}resets\0\u{3}views_at\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{1}resets\0\u{3}views_at\0\u{3}ranks_after\0\u{3}ranks_totals\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1877,12 +2156,32 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
       case 1: try { try decoder.decodeSingularBoolField(value: &self.withStatements) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.resets) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.viewsAt) }()
+      case 4: try {
+        var v: UInt64?
+        try decoder.decodeSingularUInt64Field(value: &v)
+        if let v = v {
+          if self.ranking != nil {try decoder.handleConflictingOneOf()}
+          self.ranking = .ranksAfter(v)
+        }
+      }()
+      case 5: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.ranking != nil {try decoder.handleConflictingOneOf()}
+          self.ranking = .ranksTotals(v)
+        }
+      }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.withStatements != false {
       try visitor.visitSingularBoolField(value: self.withStatements, fieldNumber: 1)
     }
@@ -1892,6 +2191,17 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
     if self.viewsAt != 0 {
       try visitor.visitSingularUInt64Field(value: self.viewsAt, fieldNumber: 3)
     }
+    switch self.ranking {
+    case .ranksAfter?: try {
+      guard case .ranksAfter(let v)? = self.ranking else { preconditionFailure() }
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
+    }()
+    case .ranksTotals?: try {
+      guard case .ranksTotals(let v)? = self.ranking else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 5)
+    }()
+    case nil: break
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1899,6 +2209,122 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
     if lhs.withStatements != rhs.withStatements {return false}
     if lhs.resets != rhs.resets {return false}
     if lhs.viewsAt != rhs.viewsAt {return false}
+    if lhs.ranking != rhs.ranking {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_StatementRanking: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".StatementRanking"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}age_milliseconds\0\u{1}entries\0\u{1}milliseconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.id) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.ageMilliseconds) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.entries) }()
+      case 4: try { try decoder.decodeSingularDoubleField(value: &self.milliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.id != 0 {
+      try visitor.visitSingularUInt64Field(value: self.id, fieldNumber: 1)
+    }
+    if self.ageMilliseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.ageMilliseconds, fieldNumber: 2)
+    }
+    if !self.entries.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.entries, fieldNumber: 3)
+    }
+    if self.milliseconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.milliseconds, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_StatementRanking, rhs: Kunlog_Operations_V1_StatementRanking) -> Bool {
+    if lhs.id != rhs.id {return false}
+    if lhs.ageMilliseconds != rhs.ageMilliseconds {return false}
+    if lhs.entries != rhs.entries {return false}
+    if lhs.milliseconds != rhs.milliseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_StatementRanking.Entry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_StatementRanking.protoMessageName + ".Entry"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}database\0\u{1}query\0\u{1}calls\0\u{1}failures\0\u{1}rows\0\u{3}shard_requests\0\u{1}milliseconds\0\u{1}plan\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.user) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.database) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.query) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.calls) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.failures) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.rows) }()
+      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.shardRequests) }()
+      case 8: try { try decoder.decodeSingularDoubleField(value: &self.milliseconds) }()
+      case 9: try { try decoder.decodeSingularStringField(value: &self.plan) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.user.isEmpty {
+      try visitor.visitSingularStringField(value: self.user, fieldNumber: 1)
+    }
+    if !self.database.isEmpty {
+      try visitor.visitSingularStringField(value: self.database, fieldNumber: 2)
+    }
+    if !self.query.isEmpty {
+      try visitor.visitSingularStringField(value: self.query, fieldNumber: 3)
+    }
+    if self.calls != 0 {
+      try visitor.visitSingularUInt64Field(value: self.calls, fieldNumber: 4)
+    }
+    if self.failures != 0 {
+      try visitor.visitSingularUInt64Field(value: self.failures, fieldNumber: 5)
+    }
+    if self.rows != 0 {
+      try visitor.visitSingularUInt64Field(value: self.rows, fieldNumber: 6)
+    }
+    if self.shardRequests != 0 {
+      try visitor.visitSingularUInt64Field(value: self.shardRequests, fieldNumber: 7)
+    }
+    if self.milliseconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.milliseconds, fieldNumber: 8)
+    }
+    if !self.plan.isEmpty {
+      try visitor.visitSingularStringField(value: self.plan, fieldNumber: 9)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_StatementRanking.Entry, rhs: Kunlog_Operations_V1_StatementRanking.Entry) -> Bool {
+    if lhs.user != rhs.user {return false}
+    if lhs.database != rhs.database {return false}
+    if lhs.query != rhs.query {return false}
+    if lhs.calls != rhs.calls {return false}
+    if lhs.failures != rhs.failures {return false}
+    if lhs.rows != rhs.rows {return false}
+    if lhs.shardRequests != rhs.shardRequests {return false}
+    if lhs.milliseconds != rhs.milliseconds {return false}
+    if lhs.plan != rhs.plan {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1906,7 +2332,7 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeActivity"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0\u{3}slow_statements\0\u{1}counters\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0\u{2}\u{2}counters\0\u{1}rankings\0\u{c}\u{7}\u{1}")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1920,8 +2346,8 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
       case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: &self.views) }()
       case 5: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: &self.databases) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.lockWaits) }()
-      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.slowStatements) }()
       case 8: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: &self.counters) }()
+      case 9: try { try decoder.decodeRepeatedMessageField(value: &self.rankings) }()
       default: break
       }
     }
@@ -1946,11 +2372,11 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if !self.lockWaits.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.lockWaits, fieldNumber: 6)
     }
-    if !self.slowStatements.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.slowStatements, fieldNumber: 7)
-    }
     if !self.counters.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: self.counters, fieldNumber: 8)
+    }
+    if !self.rankings.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.rankings, fieldNumber: 9)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1962,8 +2388,8 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if lhs.views != rhs.views {return false}
     if lhs.databases != rhs.databases {return false}
     if lhs.lockWaits != rhs.lockWaits {return false}
-    if lhs.slowStatements != rhs.slowStatements {return false}
     if lhs.counters != rhs.counters {return false}
+    if lhs.rankings != rhs.rankings {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2403,61 +2829,6 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.LockWait: SwiftProtobuf.
     if lhs._waiter != rhs._waiter {return false}
     if lhs._blocker != rhs._blocker {return false}
     if lhs.isBehindRequest != rhs.isBehindRequest {return false}
-    if lhs.unknownFields != rhs.unknownFields {return false}
-    return true
-  }
-}
-
-nonisolated extension Kunlog_Operations_V1_NodeActivity.SlowStatement: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".SlowStatement"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}database\0\u{1}query\0\u{1}start\0\u{1}milliseconds\0\u{1}plan\0")
-
-  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.user) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.database) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self.query) }()
-      case 4: try { try decoder.decodeSingularInt64Field(value: &self.start) }()
-      case 5: try { try decoder.decodeSingularDoubleField(value: &self.milliseconds) }()
-      case 6: try { try decoder.decodeSingularStringField(value: &self.plan) }()
-      default: break
-      }
-    }
-  }
-
-  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if !self.user.isEmpty {
-      try visitor.visitSingularStringField(value: self.user, fieldNumber: 1)
-    }
-    if !self.database.isEmpty {
-      try visitor.visitSingularStringField(value: self.database, fieldNumber: 2)
-    }
-    if !self.query.isEmpty {
-      try visitor.visitSingularStringField(value: self.query, fieldNumber: 3)
-    }
-    if self.start != 0 {
-      try visitor.visitSingularInt64Field(value: self.start, fieldNumber: 4)
-    }
-    if self.milliseconds.bitPattern != 0 {
-      try visitor.visitSingularDoubleField(value: self.milliseconds, fieldNumber: 5)
-    }
-    if !self.plan.isEmpty {
-      try visitor.visitSingularStringField(value: self.plan, fieldNumber: 6)
-    }
-    try unknownFields.traverse(visitor: &visitor)
-  }
-
-  package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.SlowStatement, rhs: Kunlog_Operations_V1_NodeActivity.SlowStatement) -> Bool {
-    if lhs.user != rhs.user {return false}
-    if lhs.database != rhs.database {return false}
-    if lhs.query != rhs.query {return false}
-    if lhs.start != rhs.start {return false}
-    if lhs.milliseconds != rhs.milliseconds {return false}
-    if lhs.plan != rhs.plan {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -45,6 +45,11 @@ package final class ClusterActivity {
   package func close() { channels?.close() }
 
   private func own(_ request: Kunlog_Operations_V1_ActivityRequest) async -> NodeActivity {
+    switch request.ranking {
+    case .ranksAfter(let id): return .with { $0.rankings = services.tallies.rankings(after: id) }
+    case .ranksTotals: return .with { $0.rankings = [services.tallies.rankingOfTotals()] }
+    case nil: break
+    }
     var views: [UInt32: NodeActivity.View] = [:]
     if request.viewsAt > 0, (try? await services.metadata.wait(for: request.viewsAt)) != nil {
       views = await maintenance.viewStatus()
@@ -64,7 +69,6 @@ package final class ClusterActivity {
         }
       }
       guard request.withStatements else { return }
-      $0.slowStatements = services.tallies.slow
       ($0.statements, $0.tables, $0.databases) = (
         services.tallies.all, services.tallies.tables, services.tallies.databases
       )

@@ -9,8 +9,9 @@ struct ConsoleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "console", abstract: "Serve the web console of a cluster, until Ctrl-C.",
     discussion: """
-      The console itself needs only a certificate or token with the reader role. Users log in with their own \
-      tokens (kunlog access token create), and get the permissions of the token's role.
+      The console itself needs a certificate or token with the reader role, or with the admin role to record which \
+      statements ran when. Users log in with their own tokens (kunlog access token create), and get the permissions \
+      of the token's role.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -25,7 +26,15 @@ struct ConsoleCommand: AsyncParsableCommand {
   @Option(name: .long, help: "The private key of --tls-certificate (PEM).")
   var tlsKey: String?
 
+  @Option(
+    name: .long,
+    help: "The --config file of kunlog backup, with which admins take backups (default: backup.toml in --data).")
+  var backupConfig: String?
+
   func validate() throws {
+    if let backupConfig, !FileSystem.exists(backupConfig) {
+      throw ValidationError("--backup-config: there is no file \(backupConfig).")
+    }
     guard (tlsCertificate == nil) == (tlsKey == nil) else {
       throw ValidationError("--tls-certificate and --tls-key go together.")
     }
@@ -45,7 +54,8 @@ struct ConsoleCommand: AsyncParsableCommand {
         certificateFile: tlsCertificate, keyFile: $0, authorityFile: nil, requirePeerCertificate: false,
         alpn: ["http/1.1"])
     }
-    let console = try ConsoleServer(client, directory: cluster.data, at: Endpoint(listen), tls: tls)
+    let console = try ConsoleServer(
+      client, directory: cluster.data, backupFile: backupConfig, at: Endpoint(listen), tls: tls)
     defer { console.close() }
     StandardStream.output.write(
       "The console is at \(console.address)\nTo log in: kunlog access token create --name YOU --role admin\n")
