@@ -71,6 +71,13 @@ package final class Interpreter {
       ? types[0].composite?.attributes.map(\.type) ?? [] : [types[0]])[...]
     let values = function.arguments.compactMap { argument -> Value? in
       let type = argument.isOutput ? outputs.popFirst() : nil
+      // A call passes the base type of a domain, but operators and assignments in the body heed the domain.
+      if argument.isInput, argument.type.oid >= SQLType.firstUserOID,
+        case let declared = planner.image.resolved(argument.type),
+        declared != declared.withoutDomain
+      {
+        return inputs.popFirst().map { Value($0.stored, declared) }
+      }
       return argument.isInput ? inputs.popFirst() : function.isProcedural ? Value(.null, type ?? .text) : nil
     }
     let call = Call(routine, values + (function.isMySQL ? [] : [Value(.null, types[0])]), result: types[0], self)

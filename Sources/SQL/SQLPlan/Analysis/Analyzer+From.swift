@@ -573,22 +573,6 @@ extension Analyzer {
     let test = try expressions.userOperators.comparison(["="], left.expression, right.expression, at: join.location)
     // MySQL's common column keeps the type that it has in the first table.
     guard mysql == nil else { return (test, join.kind == .right ? right : left) }
-    let type = try typing.commonType(
-      [left.expression, right.expression], context: "JOIN/USING", at: join.location)
-    let a = try typing.coerceToCommon(left.expression, type, context: "JOIN/USING", at: join.location)
-    let b = try typing.coerceToCommon(right.expression, type, context: "JOIN/USING", at: join.location)
-    var column = join.kind == .right ? right : left
-    switch join.kind {
-    case .inner, .left: column.expression = a.beforeBlanks ?? a
-    case .right: column.expression = b.beforeBlanks ?? b
-    case .full:
-      column.expression = .coalesce([a, b], type)
-      column.tableOID = 0
-      column.columnNumber = 0
-    }
-    let domain = typing.domains.common(sides.map(\.expression))
-    column.expression = typing.domains.declaring(column.expression, as: domain ?? type)
-    column.isNotNull = join.kind == .inner && column.isNotNull
-    return (test, column)
+    return (test, try MergedColumn(analyzer: self).of(left, right, in: join))
   }
 }

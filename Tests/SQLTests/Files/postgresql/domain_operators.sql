@@ -75,3 +75,31 @@ SELECT array_lt(ARRAY[2], ARRAY[10]), int8ge(1, 2), numeric_eq(1.0, 1), date_ne(
 --> t | f | t | NULL
 SELECT array_eq(1, 1);
 --> ERROR 42883: function array_eq(integer, integer) does not exist
+-- An inner join's USING column is the one that needs no conversion.
+CREATE DOMAIN price AS numeric(5, 2) CHECK (VALUE > 0);
+--> CREATE DOMAIN
+CREATE TABLE offer (id int PRIMARY KEY, a price, b int, c numeric(4, 1));
+--> CREATE TABLE
+CREATE TABLE bid (n int PRIMARY KEY, a numeric, b numeric, c numeric);
+--> CREATE TABLE
+INSERT INTO offer VALUES (1, 1, 2, 3);
+--> INSERT 0 1
+INSERT INTO bid VALUES (1, 1.000, 2.000, 3.000);
+--> INSERT 0 1
+SELECT * FROM offer JOIN bid USING (a, b, c);
+--> [a numeric | b numeric | c numeric | id int4 | n int4]
+--> 1.000 | 2.000 | 3.000 | 1 | 1
+SELECT * FROM bid JOIN offer USING (a, b, c);
+--> [a numeric | b numeric | c numeric | n int4 | id int4]
+--> 1.000 | 2.000 | 3.000 | 1 | 1
+SELECT * FROM offer LEFT JOIN bid USING (a, b, c);
+--> [a numeric | b numeric | c numeric | id int4 | n int4]
+--> 1.00 | 2 | 3.0 | 1 | 1
+-- A parameter keeps its domain.
+CREATE FUNCTION reduced(p price) RETURNS numeric LANGUAGE plpgsql AS 'BEGIN p := p - 1.001; RETURN p; END';
+--> CREATE FUNCTION
+SELECT reduced(2);
+--> [reduced numeric]
+--> 1.00
+SELECT reduced(1);
+--> ERROR 23514: value for domain price violates check constraint "price_check"
