@@ -27,7 +27,7 @@ struct JoinOrders {
       } else if isShown, case let costs = JoinCosts(select, joining: query.ownRelations, shards),
         costs.isReliable(for: query)
       {
-        orders[Set(query.ownRelations)] = costs.subquery == nil ? costs.cheapestOrder() : costs.orderWithSubquery(query)
+        orders[Set(query.ownRelations)] = costs.subquery == nil ? costs.cheapestOrder() : costs.orderWithSubquery()
       }
     }
   }
@@ -70,8 +70,8 @@ private struct JoinCosts {
   private let inner: [Int]
   /// The right sides of left joins, which come last.
   private let padded: [Int]
-  /// The first inner relation that is a set operation or has a LIMIT.
-  private(set) var subquery: (id: Int, query: Query)?
+  /// The first inner relation that SQLite computes as a whole because of its LIMIT or set operation.
+  private(set) var subquery: Int?
 
   init(_ select: Select, joining relations: [Int], _ shards: ShardQueries) {
     self.shards = shards
@@ -81,13 +81,11 @@ private struct JoinCosts {
       select.joinConditions?.inner
       ?? (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
     conjuncts = (written + inner.flatMap { shards.predicates[$0] ?? [] }).withoutRepeats
-    for id in inner.reversed() where !shards.rangeTable[id].isLateral {
-      guard case .subquery(let query) = shards.rangeTable[id].source, !query.hasOneRowAtMost else { continue }
-      if case .setOperation = query.body {
-        subquery = (id, query)
-      } else if query.limit != nil {
-        subquery = (id, query)
-      }
+    subquery = inner.first {
+      guard case .subquery(let query) = shards.rangeTable[$0].source, !shards.rangeTable[$0].isLateral,
+        !query.hasOneRowAtMost
+      else { return false }
+      return if case .setOperation = query.body { query.plainBranches == nil } else { query.limit != nil }
     }
   }
 
@@ -98,7 +96,7 @@ private struct JoinCosts {
       conjuncts.allSatisfy({ $0.relations.isDisjoint(with: padded) || $0.relations.isDisjoint(with: inner) })
     else { return false }
     let sorted = query.limit == nil ? [] : (select.groupBy + query.orderBy.map(\.expression)).prefix(1)
-    for id in inner where id != subquery?.id {
+    for id in inner where id != subquery {
       let special = shards.rangeTable[id].indexes
       guard let table = TableEstimates(id, shards.rangeTable, shards.image), let own = scan(id, after: []),
         special.keys.isEmpty, special.expressions.isEmpty, special.conditions.isEmpty
@@ -133,13 +131,12 @@ private struct JoinCosts {
     return (starts.map(order).min { $0.cost < $1.cost }?.order ?? []) + padded
   }
 
-  /// nil if the best order depends on the sizes, or if `JoinBranches` decides it.
-  func orderWithSubquery(_ join: Query) -> [Int]? {
-    guard let (id, query) = subquery,
+  /// nil if the best order depends on the sizes.
+  func orderWithSubquery() -> [Int]? {
+    guard let id = subquery,
       conjuncts.contains(where: { BreakTies.isJoinOfColumns($0) && $0.relations.contains(id) })
     else { return nil }
-    let (tables, isStored) = (inner.filter { $0 != id }, query.plainBranches == nil)
-    guard isStored || join.limit == nil && tables.count == 1 else { return nil }
+    let tables = inner.filter { $0 != id }
     let joined = conjuncts.filter { $0.relations.contains(id) }.flatMap(\.children)
     let searchesTable = tables.compactMap { TableEstimates($0, shards.rangeTable, shards.image) }.contains { table in
       let columns = joined.compactMap(table.column)
@@ -147,7 +144,7 @@ private struct JoinCosts {
     }
     guard searchesTable else { return tables.map(order).min { $0.cost < $1.cost }.map { $0.order + padded } }
     // All rows of a stored subquery are computed anyway, and any other start would scan a table.
-    guard isStored, tables.allSatisfy({ scan($0, after: [])?.selectivity == 0 }),
+    guard tables.allSatisfy({ scan($0, after: [])?.selectivity == 0 }),
       tables.contains(where: { scan($0, after: [id])?.selectivity ?? 0 > 2 })
     else { return nil }
     return cheapestOrder(from: id)

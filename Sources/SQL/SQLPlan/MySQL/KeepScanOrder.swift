@@ -89,12 +89,6 @@ struct KeepScanOrder {
       query = mapSources(of: query) { ordered($0, isShown: true) }
     }
     if readsSubquery(query) { orderInputs(of: query) }
-    // SQLite joins the branches of a UNION ALL one after another, so the keys of the first table do not ascend.
-    if select.isOrdered, query.limit == nil, select.distinct == .no, !isComputedInOrder,
-      select.from.filterable.contains(where: isUnionAll)
-    {
-      return query
-    }
     let keys = keys(select, after: query.orderBy)
     if draws, keys.isEmpty, shared.isDisjoint(with: query.ownRelations), case let scan = self.keys(select, after: []),
       !scan.isEmpty
@@ -137,10 +131,6 @@ struct KeepScanOrder {
     var grouped = select
     grouped.groupBy = select.targets
     return !firstRows.fixedInGroups(grouped).isSuperset(of: rangeTable.columns(in: others, of: Set(query.ownRelations)))
-  }
-
-  private func isUnionAll(_ id: Int) -> Bool {
-    if case .subquery(let source) = rangeTable[id].source { source.plainBranches?.count ?? 0 > 1 } else { false }
   }
 
   private func readsSubquery(_ query: Query) -> Bool {

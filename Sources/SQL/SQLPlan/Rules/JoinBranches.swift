@@ -56,7 +56,7 @@ struct JoinBranches {
   }
 
   private func apply(to query: Query) -> Query? {
-    guard query.limit != nil, case .select(let select) = query.body,
+    guard query.limit != nil || showsBranches(query), case .select(let select) = query.body,
       query.ownRelations.count > 1 || select.condition?.isPushable == false,
       let id = leadingRelation(query, select), select.from.filterable.contains(id),
       let union = Self.union(in: rewriter.rangeTable[id], rewriter, orLarge: keepsOrder),
@@ -73,8 +73,14 @@ struct JoinBranches {
       Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
     }
     let result = rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
-    if keepsOrder { _ = LimitBranches(rewriter: rewriter, shared: []).apply(to: result) }
+    if keepsOrder, query.limit != nil { _ = LimitBranches(rewriter: rewriter, shared: []).apply(to: result) }
     return result
+  }
+
+  /// Whether a MySQL client sees the order of an inner join over pieces. One shard would join one branch after another.
+  private func showsBranches(_ query: Query) -> Bool {
+    guard keepsOrder, query.orderBy.isEmpty, case .select(let select) = query.body else { return false }
+    return select.from.filterable.count > 1 && query == root && rewriter.readsPieces(query)
   }
 
   /// A join that is sorted by a table needs no copies. On one shard too, it gets the order that `BreakTies` gives it over pieces.
@@ -108,7 +114,7 @@ struct JoinBranches {
     if keepsOrder, key == nil, case .table = rewriter.rangeTable[first].source {
       return query.ownRelations.first { Self.union(in: rewriter.rangeTable[$0], rewriter, orLarge: true) != nil }
     }
-    return key == nil && select.condition == nil ? nil : first
+    return key == nil && select.condition == nil && query.limit != nil ? nil : first
   }
 
   private func hasWith(_ query: Query) -> Bool {
