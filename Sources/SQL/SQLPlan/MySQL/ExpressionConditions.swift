@@ -53,7 +53,8 @@ struct ExpressionConditions: AnalyzerPart {
         continue
       }
       let guarded = SkippedOperands(analyzer: analyzer).guarded(target)
-      select.targets[place] = isLimited ? guarded.withLateChecks : guarded
+      select.targets[place] =
+        isLimited ? guarded.mapSubqueryTargets(\.withoutChecks).withLateChecks(inAggregates: false) : guarded
     }
     query.orderBy = query.orderBy.map { $0.by($0.expression.withoutChecks) }
     query.body = .select(select)
@@ -142,10 +143,22 @@ extension TypedExpression {
     return arguments[arguments[0] == .text(ExpressionConditions.onlyWarning) ? 2 : 1].withoutChecks
   }
 
-  /// Only the compute node knows which rows pass LIMIT.
-  fileprivate var withLateChecks: TypedExpression {
-    if case .aggregate = self { return self }
-    let value = mapChildren(\.withLateChecks)
+  /// For an operand that may be skipped. Shards would run its subqueries in advance.
+  var withLateSubqueryChecks: TypedExpression { mapSubqueryTargets { $0.withLateChecks(inAggregates: true) } }
+
+  fileprivate func mapSubqueryTargets(_ map: (TypedExpression) -> TypedExpression) -> TypedExpression {
+    guard case .subquery(var subquery) = self, case .select(var select) = subquery.query.body else {
+      return mapChildren { $0.mapSubqueryTargets(map) }
+    }
+    select.targets = select.targets.map { map($0).mapSubqueryTargets(map) }
+    subquery.query.body = .select(select)
+    return .subquery(subquery)
+  }
+
+  /// Moves the checks to the compute node, which alone knows the rows that pass LIMIT.
+  fileprivate func withLateChecks(inAggregates: Bool) -> TypedExpression {
+    if case .aggregate = self, !inAggregates { return self }
+    let value = mapChildren { $0.withLateChecks(inAggregates: inAggregates) }
     guard var call = value.check else { return value }
     call.signature = FunctionSignature(
       kind: .function, name: ExpressionConditions.lateCheck, argumentTypes: call.argumentTypes, resultType: call.type,

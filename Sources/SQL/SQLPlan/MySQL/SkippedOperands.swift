@@ -16,7 +16,8 @@ struct SkippedOperands: AnalyzerPart {
     "_add_to_time", "_add_to_text",
   ]
   private static let stoppingAtLeadingNull: Set<String> = [
-    "concat_ws", "interval", "nullif", "_nullif", "json_extract", "json_set", "json_insert", "json_replace",
+    "concat_ws", "interval", "nullif", "_nullif", "json_extract", "_all_json_extract", "json_set", "json_insert",
+    "json_replace",
     "json_array_append",
   ]
 
@@ -24,11 +25,12 @@ struct SkippedOperands: AnalyzerPart {
 
   func guarded(_ value: TypedExpression) -> TypedExpression {
     switch value {
-    case .and: return .and(guarded(conditions: value.conjuncts, while: .isNotFalse))
+    case .and: return .and(guarded(conditions: conjuncts(value), while: .isNotFalse))
     case .or: return .or(guarded(conditions: disjuncts(value), while: .isNotTrue))
     case .caseWhen(let branches, let otherwise, let type):
       let own = branches.map { TypedExpression.TypedBranch(condition: test($0.condition), result: guarded($0.result)) }
-      return .caseWhen(own, otherwise: otherwise.map(guarded), type)
+      return TypedExpression.caseWhen(own, otherwise: otherwise.map(guarded), type).withLateSubqueryChecks
+    case .coalesce: return value.mapChildren(guarded).withLateSubqueryChecks
     case .inList(let tested, let items, let isNegated):
       let all = guarded([tested] + items, if: \.hasCheck) {
         let isOpen = TypedExpression.booleanTest(.inList($0[0], Array($0.dropFirst()), isNegated: false), .isNotTrue)
@@ -54,6 +56,11 @@ struct SkippedOperands: AnalyzerPart {
     }
   }
 
+  /// Unlike the property, it also splits those that share a volatile call.
+  private func conjuncts(_ value: TypedExpression) -> [TypedExpression] {
+    if case .and(let items) = value { items.flatMap(conjuncts) } else { [value] }
+  }
+
   private func disjuncts(_ value: TypedExpression) -> [TypedExpression] {
     if case .or(let items) = value { items.flatMap(disjuncts) } else { [value] }
   }
@@ -68,6 +75,7 @@ struct SkippedOperands: AnalyzerPart {
       return { $0.filter { $0.unwrapped.literal?.isNull != false }.map { .isNull($0, isNegated: true) } }
     }
     if Self.stoppingAtLeadingNull.contains(name) { return { [.isNull($0[0], isNegated: true)] } }
+    if name == "locate" { return { $0.count < 3 ? [] : $0.dropFirst().map { .isNull($0, isNegated: true) } } }
     guard let sql = ["elt": "($1 = $2)", "make_set": "($1 >> ($2 - 1) & 1 OR $1 + 0 > 9e18)"][name] else { return nil }
     return { [typing.call("chooses", [$0[0], .integer($0.count)], .bool, .inline(sql))] }
   }
@@ -88,7 +96,8 @@ struct SkippedOperands: AnalyzerPart {
     for place in 0...last {
       if place > 0, matters(given[place]), let condition = TypedExpression.all(conditions(earlier)) {
         operands[place] = typing.call(
-          Self.guardedOperand, [condition, operands[place]], given[place].type, .inline("CASE WHEN $1 THEN $2 END"))
+          Self.guardedOperand, [condition, operands[place].withLateSubqueryChecks], given[place].type,
+          .inline("CASE WHEN $1 THEN $2 END"))
       }
       guard place < last else { break }
       earlier.append(given[place].canBeRepeated ? given[place].withoutChecks : keep(&operands[place]))

@@ -289,6 +289,7 @@ struct InsertPlanner {
     }
     var plain = select
     if case .select(let core) = select.body, core.distinct == .no { plain.locking = [] }
+    if select.mysql != nil { analyzer.checks.nextReach = .everything }
     var query =
       if let sourceColumns { try sourceColumns.query(plain, scope, analyzer) } else {
         try analyzer.analyzeQuery(plain, parent: scope, keepsUnknown: true)
