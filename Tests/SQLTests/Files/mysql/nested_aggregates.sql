@@ -104,7 +104,7 @@ SELECT VALUE(team) IS NULL AS a, (1, (2, NULL)) <=> (1, (2, NULL)) AS b, (1, 2) 
 SELECT 2 COLLATE latin1_bin;
 --> ERROR 1253 42000: COLLATION 'latin1_bin' is not valid for CHARACTER SET 'utf8mb4'
 -- Variables are assigned in the order of the result, and not after a NULL in CONCAT.
-SET @last = 5, @n = 0;
+SET @last = 0, @n = 0;
 --> OK
 SELECT @last AS earlier, @last := points AS latest FROM score ORDER BY latest DESC;
 --> [earlier int | latest int]
@@ -113,6 +113,13 @@ SELECT @last AS earlier, @last := points AS latest FROM score ORDER BY latest DE
 --> 30 | 20
 --> 20 | 10
 --> 10 | 5
+-- differs: MariaDB's plan also assigns while it sorts, so its first row shows the last scanned value
+--< [earlier int | latest int]
+--< 0 | 50
+--< 50 | 30
+--< 30 | 20
+--< 20 | 10
+--< 10 | 5
 SELECT count(concat(team, @n := @n + 1)) AS a FROM score;
 --> [a int]
 --> 4
