@@ -15,6 +15,10 @@ struct MergedColumn: AnalyzerPart {
     let isRight = join.kind == .right || join.kind == .inner && takesRight(sides, as: declared)
     var (column, value) = isRight ? (right, values[1]) : (left, values[0])
     if join.kind == .full { (value, column.tableOID, column.columnNumber) = (.coalesce(values, type), 0, 0) }
+    // Different precisions leave none. A text stays the plain column, whose length implies its blanks.
+    if type.modifier < 0, value.type.modifier >= 0, (type.elementType ?? type).category != .string {
+      value = typing.retyped(value, type)
+    }
     column.expression = domains.declaring(value.beforeBlanks ?? value, as: declared)
     column.isNotNull = join.kind == .inner && column.isNotNull
     return column
