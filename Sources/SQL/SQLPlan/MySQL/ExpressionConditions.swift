@@ -13,6 +13,8 @@ struct ExpressionConditions: AnalyzerPart {
     /// may compute rows that MySQL's plan never reads.
     var nextReach = Reach.functionArguments
     var hasChecks = false
+    /// The number of values that `SkippedOperands` keeps.
+    var keptCount = 0
   }
 
   /// The name of a check that must wait for ORDER BY and LIMIT: see `LateTargets`.

@@ -105,15 +105,18 @@ struct SkippedOperands: AnalyzerPart {
     return operands
   }
 
-  /// Returns a reference to the operand's value: the copies of a volatile call share the result of the first one.
+  /// Makes the operand store its value, and returns a reference to that. The writer's own places are not negative.
   private func keep(_ operand: inout TypedExpression) -> TypedExpression {
-    let signature = FunctionSignature(
-      kind: .function, name: Self.keptOperand, argumentTypes: [operand.type], resultType: operand.type, isStrict: false,
-      volatility: .volatile, implementation: .inline("+$1"))
-    var call = TypedExpression.Call(signature: signature, arguments: [operand], type: operand.type)
-    operand = .call(call)
-    call.arguments = [.constant(.null, call.type)]
-    return .call(call)
+    analyzer.checks.keptCount += 1
+    let (place, type) = (-analyzer.checks.keptCount, operand.type)
+    func call(_ sql: String, _ arguments: [TypedExpression]) -> TypedExpression {
+      let signature = FunctionSignature(
+        kind: .function, name: Self.keptOperand, argumentTypes: arguments.map(\.type), resultType: type,
+        isStrict: false, volatility: .volatile, implementation: .inline(sql))
+      return .call(.init(signature: signature, arguments: arguments, type: type))
+    }
+    operand = call("pg_keep($1, $2)", [.integer(place), operand])
+    return call("pg_kept($1)", [.integer(place)])
   }
 
   private func depth(_ value: TypedExpression) -> Int {
