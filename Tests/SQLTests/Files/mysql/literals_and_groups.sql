@@ -22,7 +22,7 @@ SELECT id FROM t GROUP BY a HAVING min(b) > 0 ORDER BY max(b);
 --> [id int]
 --> 1
 --> 3
-SELECT id, rank() OVER (ORDER BY min(b)) r FROM t GROUP BY a;
+SELECT id, rank() OVER (ORDER BY min(b)) r FROM t GROUP BY a ORDER BY id;
 --> [id int | r int]
 --> 1 | 2
 --> 3 | 1
@@ -237,9 +237,9 @@ SELECT a = current_user(), b = user(), c = version(), d = connection_id(), e = a
 --> 1 | 1 | 1 | 1 | 1
 CREATE USER IF NOT EXISTS view_definer;
 --> OK
-GRANT SELECT ON * TO view_definer;
---> OK
 CREATE SQL SECURITY INVOKER VIEW invoker AS SELECT current_user() a;
+--> OK
+GRANT SELECT ON invoker TO view_definer;
 --> OK
 CREATE DEFINER = view_definer VIEW defined AS SELECT a, current_user() b FROM invoker;
 --> OK
