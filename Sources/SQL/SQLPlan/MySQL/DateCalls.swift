@@ -14,6 +14,12 @@ struct DateCalls: AnalyzerPart {
     "utc_time": .time,
   ]
 
+  /// Whether this is NOW() or a synonym.
+  static func isNow(_ expression: Expression) -> Bool {
+    guard case .function(let call) = expression else { return false }
+    return clocks[call.name[0]] == .timestamptz && call.name != ["sysdate"]
+  }
+
   /// They return NULL for February 30, even with ALLOW_INVALID_DATES.
   private static let dayCounts = [
     "datediff", "timestampdiff", "to_days", "to_seconds", "dayname", "dayofweek", "weekday", "dayofyear",

@@ -61,7 +61,8 @@ extension ExpressionAnalyzer {
         let outerLevel = exchange(&analyzer.expressionLevel, with: level)
         defer { analyzer.expressionLevel = outerLevel }
         let value = try analyze(call.arguments[0], scope)
-        let rules = dateConversions.implicitRules
+        // DEFAULT NOW(6) reads the clock at its column's precision, and never rounds.
+        let rules = DateCalls.isNow(call.arguments[0]) ? [] : dateConversions.implicitRules
         return others.count == 1
           ? value
           : try typing.converted(

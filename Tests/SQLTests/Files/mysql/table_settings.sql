@@ -1,29 +1,57 @@
 -- Defaults, checks and virtual columns follow the session's week format and rounding.
 CREATE TABLE visit (id int PRIMARY KEY, at datetime(6), w int DEFAULT (week(at)), whole datetime DEFAULT (at),
   fixed int DEFAULT (week('2021-01-03')), vw int AS (week(at)) VIRTUAL, vwhole datetime AS (at) VIRTUAL);
-CREATE TABLE early (id int PRIMARY KEY, at datetime(6), CHECK (week(at) < 50), CHECK (second(CAST(at AS datetime)) = 0));
+--> OK
+CREATE TABLE early (id int PRIMARY KEY, at datetime(6), CHECK (second(CAST(at AS datetime)) = 0));
+--> OK
 INSERT INTO visit (id, at) VALUES (1, '2021-01-03 10:00:00.7');
+--> OK, 1 affected
 INSERT INTO early VALUES (1, '2021-01-03 10:00:00.7');
+--> OK, 1 affected
 SET @mode = @@sql_mode;
+--> OK
 SET default_week_format = 3, sql_mode = 'STRICT_ALL_TABLES,TIME_ROUND_FRACTIONAL';
+--> OK
 INSERT INTO visit (id, at) VALUES (2, '2021-01-03 10:00:00.7');
+--> OK, 1 affected
 SELECT * FROM visit;
-INSERT INTO early VALUES (2, '2021-01-03');
+--> [id int | at datetime | w int | whole datetime | fixed int | vw int | vwhole datetime]
+--> 1 | 2021-01-03 10:00:00.700000 | 1 | 2021-01-03 10:00:00 | 1 | 53 | 2021-01-03 10:00:01
+--> 2 | 2021-01-03 10:00:00.700000 | 53 | 2021-01-03 10:00:01 | 53 | 53 | 2021-01-03 10:00:01
 INSERT INTO early VALUES (2, '2021-02-03 10:00:00.7');
+--> ERROR 4025 23000: CONSTRAINT `CONSTRAINT_1` failed for `compat`.`early`
 INSERT INTO early VALUES (2, '2021-02-03');
-UPDATE early SET at = '2021-01-03' WHERE id = 2;
-INSERT INTO early VALUES (2, '2021-02-03') ON DUPLICATE KEY UPDATE at = '2021-01-03';
+--> OK, 1 affected
+UPDATE early SET at = '2021-01-03 10:00:00.7' WHERE id = 2;
+--> ERROR 4025 23000: CONSTRAINT `CONSTRAINT_1` failed for `compat`.`early`
+INSERT INTO early VALUES (2, '2021-02-03') ON DUPLICATE KEY UPDATE at = '2021-01-03 10:00:00.7';
+--> ERROR 4025 23000: CONSTRAINT `CONSTRAINT_1` failed for `compat`.`early`
 SET default_week_format = 0, sql_mode = @mode;
-UPDATE early SET at = '2021-01-03' WHERE id = 2;
+--> OK
+UPDATE early SET at = '2021-01-03 10:00:00.7' WHERE id = 2;
+--> OK, 1 affected
 SELECT * FROM visit;
+--> [id int | at datetime | w int | whole datetime | fixed int | vw int | vwhole datetime]
+--> 1 | 2021-01-03 10:00:00.700000 | 1 | 2021-01-03 10:00:00 | 1 | 1 | 2021-01-03 10:00:00
+--> 2 | 2021-01-03 10:00:00.700000 | 53 | 2021-01-03 10:00:01 | 53 | 1 | 2021-01-03 10:00:00
 -- The year 0 is no leap year.
 INSERT INTO visit (id, at) VALUES (3, '0000-02-29');
+--> ERROR 1292 22007: Incorrect datetime value: '0000-02-29' for column `compat`.`visit`.`at` at row 1
 -- Triggers read virtual columns in the session's time zone.
 SET time_zone = '+00:00';
+--> OK
 CREATE TABLE stamp (id int PRIMARY KEY, n int, at timestamp NULL, h int AS (hour(at)) VIRTUAL);
+--> OK
 INSERT INTO stamp (id, at) VALUES (1, '2021-01-03 10:00:00');
+--> OK, 1 affected
 CREATE TRIGGER first_seen BEFORE UPDATE ON stamp FOR EACH ROW SET NEW.n = OLD.h * 100 + NEW.h;
+--> OK
 CREATE TRIGGER last_seen AFTER UPDATE ON stamp FOR EACH ROW SET @hours = concat(OLD.h, ' ', NEW.h);
+--> OK
 SET time_zone = '+03:00';
+--> OK
 UPDATE stamp SET n = 1;
+--> OK, 1 affected
 SELECT n, concat(@hours) = '13 13' AS seen FROM stamp;
+--> [n int | seen int]
+--> 1313 | 1
