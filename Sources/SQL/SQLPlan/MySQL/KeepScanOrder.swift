@@ -291,7 +291,7 @@ struct KeepScanOrder {
   /// nil unless the table has partitions whose order the SELECT shows.
   private func keys(ofPartitions id: Int, _ select: Select) -> [SortKey]? {
     guard case .table(let table) = rangeTable[id].source, table.partitioning?.strategy ?? .hash != .hash,
-      select.from == [.relation(id)], select.distinct == .no,
+      select.from == [.relation(id)], select.distinct == .no, !select.hasWindows,
       !select.isGrouped
         || select.targets.flatMap(\.aggregates).contains(where: { Self.lists.contains($0.signature.name) })
     else { return nil }
