@@ -1,0 +1,44 @@
+-- A scan reads range and list partitions in the order of their definition, wherever they lie.
+CREATE TABLE sale (id int, region int, amount int, PRIMARY KEY (id, region)) PARTITION BY LIST (region)
+  (PARTITION west VALUES IN (4), PARTITION east VALUES IN (1), PARTITION north VALUES IN (3), PARTITION south VALUES IN (2));
+--> OK
+INSERT INTO sale VALUES (1, 1, 10), (2, 2, 20), (3, 3, 30), (4, 4, 40), (5, 1, 50), (6, 2, 60), (7, 3, 70), (8, 4, 80);
+--> OK, 8 affected
+SELECT GROUP_CONCAT(amount) AS amounts FROM sale;
+--> [amounts text]
+--> 40,80,10,50,30,70,20,60
+SELECT * FROM sale LIMIT 2, 3;
+--> [id int | region int | amount int]
+--> 1 | 1 | 10
+--> 3 | 3 | 30
+--> 5 | 1 | 50
+-- A search in an index merges them.
+SELECT GROUP_CONCAT(amount) AS amounts FROM sale WHERE id BETWEEN 3 AND 5;
+--> [amounts text]
+--> 30,40,50
+-- Without a key, and with partitions that are newer than the next one.
+CREATE TABLE reading (day int) PARTITION BY RANGE (day)
+  (PARTITION early VALUES LESS THAN (20), PARTITION late VALUES LESS THAN (30), PARTITION rest VALUES LESS THAN MAXVALUE);
+--> OK
+ALTER TABLE reading REORGANIZE PARTITION early INTO (PARTITION one VALUES LESS THAN (10), PARTITION two VALUES LESS THAN (20));
+--> OK
+INSERT INTO reading VALUES (35), (25), (15), (5);
+--> OK, 4 affected
+SELECT GROUP_CONCAT(day) AS days FROM reading;
+--> [days text]
+--> 5,15,25,35
+SELECT day FROM reading LIMIT 3;
+--> [day int]
+--> 15
+--> 25
+--> 5
+CREATE TABLE numbered (place int AUTO_INCREMENT PRIMARY KEY, day int);
+--> OK
+INSERT INTO numbered (day) SELECT day FROM reading;
+--> OK, 4 affected, id 1
+SELECT day FROM numbered ORDER BY place;
+--> [day int]
+--> 5
+--> 15
+--> 25
+--> 35
