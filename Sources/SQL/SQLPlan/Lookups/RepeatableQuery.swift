@@ -41,7 +41,9 @@ struct RepeatableQuery {
     var readsClock = false
     for (place, call) in volatile.enumerated() {
       let name = call.signature.name
-      guard name != "setseed", call.arguments.allSatisfy(\.isPushable) else { return nil }
+      guard name != "setseed", name != SkippedOperands.keptOperand, call.arguments.allSatisfy(\.isPushable) else {
+        return nil
+      }
       // All calls of a clock share one number, so that its values never go back.
       let isClock = Self.clocks.contains(name)
       replayedSites[ObjectIdentifier(call.site)] = isClock ? volatile.firstIndex { $0.signature.name == name } : place

@@ -7,7 +7,7 @@ import SQLTypes
 struct SkippedOperands: AnalyzerPart {
   /// SQLite's parser limits the depth of expressions.
   private static let maximumDepth = 6
-  private static let keptOperand = "kept operand"
+  static let keptOperand = "kept operand"
   private static let guardedOperand = "guarded operand"
 
   private static let stoppingAtNull: Set<String> = [
