@@ -59,8 +59,7 @@ struct PodRun: AsyncParsableCommand {
         throw ValidationError("A meta pod requires --password-file and --witnesses.")
       }
       _ = try peers(pod.metadata, option: "--metadata")
-      let password = try FileSystem.readText(passwordFile).filter { !$0.isNewline }
-      guard !password.isEmpty else { throw ValidationError("\(passwordFile) contains no password.") }
+      let password = try PasswordText.parse(FileSystem.readText(passwordFile), from: passwordFile)
       return .meta(witnesses: try Endpoint.list(witnesses), clusterName: clusterName, password: password)
     case .storage:
       guard let shard, shard > 0, let replicas else {
@@ -93,19 +92,26 @@ struct PodRun: AsyncParsableCommand {
       kind(), name: name, listen: place.listening(), address: address, hosts: host, credentials: pod.credentials())
     let logger = Logger(label: "pod")
     pod.onProgress = { logger.info("\($0)") }
-    let words = try await [role.rawValue] + enter(pod) + place.words + monitoring.words + options
+    func words() -> [String] { [role.rawValue] + pod.options + place.words + monitoring.words + options }
+    // A mistyped option must not change the cluster.
+    _ = try command(words())
+    try await enter(pod)
+    try await command(words()).run(NodeLaunch(commandLine: [CommandLine.arguments[0]] + words(), pod: pod))
+    await pod.leave()
+  }
+
+  private func command(_ words: [String]) throws -> any RoleCommand {
     let command: any ParsableCommand
     do { command = try CommandLineReader.command(words) } catch {
       throw ValidationError("In the options after '--': \(Kunlog.message(for: error))")
     }
     guard let command = command as? any RoleCommand else { throw ValidationError("See: kunlog \(role) --help") }
-    try await command.run(NodeLaunch(commandLine: [CommandLine.arguments[0]] + words, pod: pod))
-    await pod.leave()
+    return command
   }
 
   /// Answers probes and signals while the pod waits for others.
   @LoopActor
-  private func enter(_ pod: Pod) async throws -> [String] {
+  private func enter(_ pod: Pod) async throws {
     let source = MonitoringSource(
       metrics: {
         var set = MetricSet()
@@ -116,6 +122,6 @@ struct PodRun: AsyncParsableCommand {
       try MonitoringServer(host: monitoring.metricsHost, port: $0, source: source)
     }
     defer { server?.close() }
-    return try await NodeProcess.endingOnSignals { try await pod.enter() }
+    try await NodeProcess.endingOnSignals { try await pod.enter() }
   }
 }

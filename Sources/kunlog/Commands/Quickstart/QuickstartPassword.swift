@@ -1,4 +1,3 @@
-import ArgumentParser
 import Deployment
 import EventLoop
 import FoundationEssentials
@@ -20,12 +19,8 @@ struct QuickstartPassword {
   private let given: String?
 
   init(file: String?) throws {
-    var text = try file.map(FileSystem.readText) ?? ProcessInfo.processInfo.environment[Self.variable]
-    while text?.last?.isNewline == true { text?.removeLast() }
-    if let text, text.isEmpty || text.contains(where: \.isNewline) {
-      throw ValidationError("\(file ?? Self.variable) must contain a password, on one line.")
-    }
-    given = text
+    let text = try file.map(FileSystem.readText) ?? ProcessInfo.processInfo.environment[Self.variable]
+    given = try text.map { try PasswordText.parse($0, from: file ?? Self.variable) }
   }
 
   /// Passes the password to a supervisor that this process starts. The file may be a pipe, which can be read only once.

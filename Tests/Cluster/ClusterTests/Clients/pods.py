@@ -94,6 +94,13 @@ class Pods:
 
 
 def check(pods: Pods) -> None:
+    # Bad input is refused before the pod waits for others.
+    odd = ["--name", "odd", "--data", "odd", "--listen", pods.addresses(META[:1]), *pods.common]
+    assert "--typo" in pods.run("pod", "run", "manager", *odd, "--", "--typo", status=64)
+    (pods.folder / "wide").write_text("secret", encoding="utf-16")
+    odd += ["--witnesses", pods.addresses(SHARD), "--password-file", "wide"]
+    assert "not UTF-8" in pods.run("pod", "run", "meta", *odd, status=64)
+
     pods.start(*reversed(FIRST))
     pods.wait(FIRST)
     with pods.connect() as session:
