@@ -93,6 +93,15 @@ struct LoadHistoryTests {
     }
   }
 
+  @Test("A long statement is ranked in each frame in which it ran")
+  mutating func longStatement() {
+    for second in [0, 10, 20, 30] { add(at: second, [], ["usual": 40]) }
+    add(at: 40, [], ["long": 25_000])
+    #expect(history.tier(from: 0).frames.map(\.statements.ranked[0].milliseconds) == [40, 5000, 10_000, 10_000])
+    #expect(total(0, 40).statements.ranked.map(\.calls) == [1, 3])
+    #expect(total(0, 40).statements.milliseconds == 25_120)
+  }
+
   @Test("Frames, statements and marks are bounded")
   mutating func bounds() {
     for second in stride(from: 0, through: 90_000, by: 10) { add(at: second, []) }

@@ -47,7 +47,7 @@ function plot(page, period, { title, series, format, least }, redraw) {
   const values = series.map(([, read]) => points.map((point) => read(point.loads)));
   const peaks = values.map((all) => all.reduce((peak, value) => (value == null ? peak : Math.max(peak, value)), null));
   const highest = Math.max(least, ...peaks);
-  const top = [1, 2, 5, 10].map((factor) => factor * 10 ** Math.floor(Math.log10(highest))).find((bound) => bound >= highest);
+  const top = [1, 2, 3, 5, 10].map((factor) => factor * 10 ** Math.floor(Math.log10(highest))).find((bound) => bound >= highest);
   const line = (all) => all.map((value, place) => {
     const isJoined = all[place - 1] != null && points[place].time - points[place - 1].time === step;
     return value == null ? "" : `${isJoined ? "L" : "M"}${x(points[place].time + step / 2)} ${(100 - (100 * value) / top).toFixed(1)}h0`;

@@ -21,7 +21,7 @@ function plotRows(node) {
   return [[
     { title: `${noun} per second`, series: [requests("all", "rate"), requests("failed", "failed")], format: rate, least: 1 },
     { title: "Latency (upper bound)", series: [requests("median", "median"), requests("p99", "p99")], format: latency, least: 1 },
-    { title: `${noun} in progress`, series: [requests("mean", "busy")], format: decimal, least: 0.1 },
+    { title: `Time spent in ${noun.toLowerCase()}`, series: [requests("per second", "busy")], format: (seconds) => duration(seconds * 1000), least: 0.1 },
   ], [
     { title: "Processor (of one core)", series: roles("cores"), format: percent, least: 0.1 },
     { title: "Memory", series: roles("memory"), format: size, least: 1e6 },
@@ -37,10 +37,10 @@ function ranking({ statements, statement_milliseconds, ranks_period }) {
       h("summary", h("code", it.query)),
       h("div.stack", h("p.soft", `${it.user} in ${it.database} · ${count(it.rows, "row")}`),
         it.plan ? h("pre", it.plan) : h("p.soft", "No plan was kept: the statement has none, is very long, or has taken little time."))),
-    [figure([duration(it.milliseconds), h("span.soft", ` ${percent(it.milliseconds / (statement_milliseconds || 1))}`)]), meter(it.milliseconds / statement_milliseconds)],
-    [figure(decimal(it.calls)), it.failures > 0 && h("p", tag(`${decimal(it.failures)} failed`, "bad"))],
-    figure(duration(it.milliseconds / it.calls)),
-    figure([decimal(it.requests), h("span.soft", ` · ${decimal(it.requests / it.calls)} a call`)])]);
+    [figure([duration(it.milliseconds), h("span.soft", ` · ${percent(it.milliseconds / (statement_milliseconds || 1))}`)]), meter(it.milliseconds / statement_milliseconds)],
+    [it.calls ? figure(decimal(it.calls)) : tag("ended later", "warn"), it.failures > 0 && h("p", tag(`${decimal(it.failures)} failed`, "bad"))],
+    figure(it.calls ? duration(it.milliseconds / it.calls) : "–"),
+    figure(it.calls ? [decimal(it.requests), it.requests > 0 && h("span.soft", ` · ${decimal(it.requests / it.calls)} per call`)] : "–")]);
   return [
     !ranks_period && notice("warn", "These totals cover all time since the compute nodes started. To rank a period, start the console with an admin's certificate or token."),
     rows.length ? h("div.ranking", table("Statements", ["Statement and plan", "Total time", "Calls", "Mean", "Requests to shards"], rows))

@@ -66,7 +66,7 @@ package struct Load {
     /// Requests per second.
     package var rate: Double
     package var failed: Double
-    /// The mean number of requests in progress.
+    /// The time of the requests that ended, in seconds per second.
     package var busy: Double
     /// Milliseconds: upper bounds, and twice the last bound for anything above it. nil without requests.
     package var median: Double?

@@ -72,13 +72,28 @@ package struct LoadHistory {
       (period.lowerBound / step * step)..<((period.upperBound + step - 1) / step * step)
     }
 
+    /// Nodes report a statement when it ends, but a long one has also slowed down earlier frames, so they get their shares.
+    private mutating func spreadingLongStatements(of frame: Frame) -> Frame {
+      var rest = frame
+      for entry in frame.statements.ranked where entry.calls > 0 {
+        let began = Double(frame.start + LoadHistory.stepMilliseconds) - entry.milliseconds / Double(entry.calls)
+        for place in frames.indices.reversed() {
+          let overlap = min(Double(step), Double(frames[place].start + step) - began)
+          guard overlap > 0 else { break }
+          rest.statements.move(overlap * Double(entry.calls), of: entry, to: &frames[place].statements)
+          frames[place].statements.keepLongest(LoadHistory.statementsPerFrame)
+        }
+      }
+      return rest
+    }
+
     fileprivate mutating func add(_ frame: Frame) {
       let start = frame.start / step * step
       // The clock may have been set back.
       while let last = frames.last, last.start > start { frames.removeLast() }
       frames.removeFirst(frames.prefix { $0.start < start - span }.count)
       var sum = frames.last?.start == start ? frames.removeLast() : Frame(start: start)
-      sum.add(frame)
+      sum.add(spreadingLongStatements(of: frame))
       sum.statements.keepLongest(LoadHistory.statementsPerFrame)
       if sum.marks.count > LoadHistory.marksPerFrame {
         // The Events page has the records, but nothing else has the other marks.

@@ -31,6 +31,15 @@ package struct StatementTotals {
     milliseconds += later.milliseconds
   }
 
+  /// Moves a part of an entry's time to other totals, without its calls.
+  mutating func move(_ time: Double, of entry: StatementRanking.Entry, to other: inout StatementTotals) {
+    var part = entry
+    (part.milliseconds, part.calls, part.failures, part.rows, part.shardRequests) = (time, 0, 0, 0, 0)
+    other.add(StatementTotals([.with { ($0.entries, $0.milliseconds) = ([part], time) }]))
+    entries[Self.key(entry)]?.milliseconds -= time
+    milliseconds -= time
+  }
+
   mutating func keepLongest(_ count: Int) {
     guard entries.count > count else { return }
     entries = Dictionary(uniqueKeysWithValues: ranked.prefix(count).map { (Self.key($0), $0) })

@@ -97,18 +97,18 @@ def confirm(page, label, command, within="main"):
 def spike():
     """Quick statements all the time, and one bad query for a while. Returns when that began and ended."""
     db.execute("create table visits (id int primary key, page int) with (shard = 1)")
-    db.execute("insert into visits select g, g % 100 from generate_series(1, 2000) g")
+    db.execute("insert into visits select g, g % 100 from generate_series(1, 1500) g")
     db.execute("create sequence reports")
     calm, over = threading.Event(), threading.Event()
 
     def repeat(node, statements, until):
         with connect(port + node) as client:
-            while not until.wait(0.1):
+            while not until.wait(0.1 if until is over else 0):
                 for statement in statements:
                     client.execute(statement)
 
     quick = ["begin", "update visits set page = page + 1 where id = 7", "end", f'select page as "{HOSTILE}" from visits limit 1']
-    bad = ["select nextval('reports'), (select count(*) from visits a, visits b where a.page + b.page = 77)"]
+    bad = ["select nextval('reports'), (select count(*) from visits a, visits b where a.page < b.page)"]
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         try:
             loads = [pool.submit(repeat, 0, quick, over)]
@@ -151,7 +151,7 @@ def the_spike_is_explained(browser):
     assert page.locator("main img").count() == 0
     inspect(page, "work")
 
-    plot = page.get_by_role("img", name="Statements in progress")
+    plot = page.get_by_role("img", name="Time spent in statements")
 
     def points():
         return [(float(x), float(y)) for x, y in re.findall(r"([\d.]+) ([\d.]+)h", plot.locator(".series0").get_attribute("d"))]
