@@ -139,12 +139,9 @@ groups:
           summary: The cluster has no backup from the last 26 hours
           action: Run kunlog backup create, and read the log of the job that should run it.
       - alert: KunlogArchiveStopped
-        # The second condition leaves out clusters that take only base backups.
-        expr: >-
-          min by (job, namespace) (kunlog_storage_backup_archive_age_seconds) > 1800
-          and min by (job, namespace) (kunlog_storage_backup_age_seconds)
-          - min by (job, namespace) (kunlog_storage_backup_archive_age_seconds) > 600
-        labels: {severity: page}
+        # The upper bound leaves out clusters that take only base backups.
+        expr: min by (job, namespace) (kunlog_storage_backup_archive_age_seconds) > 1800 < 7 * 86400
+        labels: {severity: ticket}
         annotations:
           summary: The logs were last archived {{ $value | humanizeDuration }} ago
           action: Start kunlog backup archive. After an hour, the shards may discard entries that it has not stored.

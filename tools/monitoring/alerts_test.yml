@@ -676,7 +676,7 @@ tests:
       - series: 'kunlog_storage_backup_age_seconds{node="storage-1a"}'
         values: '93000+60x80'
       - series: 'kunlog_storage_backup_archive_age_seconds{node="storage-1a"}'
-        values: '92990+60x80'
+        values: '700000+60x80'
       - series: 'kunlog_storage_backup_age_seconds{node="storage-1b"}'
         values: '200000+60x80'
     promql_expr_test:

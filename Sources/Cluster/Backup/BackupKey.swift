@@ -13,10 +13,12 @@ package struct BackupKey: Sendable {
   private static let tagBytes = 16
   private let secret: [UInt8]
 
-  /// If the file is text, a byte order mark and white space are not part of the key, because editors change them.
+  /// If the file is text, its encoding and white space are not part of the key, because editors change them.
   package init(file path: String) throws(BackupError) {
     var bytes = try Self.read(path)
-    let text = bytes.trimmingPrefix([0xef, 0xbb, 0xbf])
+    // PowerShell writes UTF-16.
+    let isWide = bytes.starts(with: [0xff, 0xfe]) || bytes.starts(with: [0xfe, 0xff])
+    let text = isWide ? bytes.dropFirst(2).filter { $0 != 0 } : Array(bytes.trimmingPrefix([0xef, 0xbb, 0xbf]))
     if text.allSatisfy({ (9...13).contains($0) || (32...126).contains($0) }), Self.secretBytes ~= bytes.count {
       bytes = text.filter { $0 > 32 }
     }

@@ -10,8 +10,8 @@ import Testing
 
   deinit { try? FileManager.default.removeItem(atPath: folder) }
 
-  private func key(_ text: String) throws -> BackupKey {
-    try FolderStore(folder).put("key", Array(text.utf8))
+  private func key(_ text: String, _ encoding: String.Encoding = .utf8) throws -> BackupKey {
+    try FolderStore(folder).put("key", Array(try #require(text.data(using: encoding))))
     return try BackupKey(file: folder + "/key")
   }
 
@@ -50,6 +50,7 @@ import Testing
 
   @Test func anEditorDoesNotChangeTheKey() throws {
     #expect(try key("\u{feff}" + secret + " \r\n").fingerprint == key(secret).fingerprint)
+    #expect(try key(secret + "\r\n", .utf16).fingerprint == key(secret).fingerprint)
     #expect(throws: BackupError.self) { try self.key(self.secret.dropLast() + "\n") }
     for path in [folder, folder + "/none", "/dev/zero"] {
       #expect(throws: BackupError.self) { try BackupKey(file: path) }

@@ -2,6 +2,7 @@ import Metrics
 
 /// When this shard was last backed up, in microseconds since 1970; 0 if this replica knows of no backup.
 struct BackupTimes {
+  private static let clockErrorMicroseconds: Int64 = 60_000_000
   private var base: Int64 = 0
   private var archive: Int64 = 0
 
@@ -12,10 +13,13 @@ struct BackupTimes {
 
   var text: String { "\(base) \(archive)\n" }
 
-  /// Notes that a step of this backup is stored. An older backup gets its last step after the next one is complete.
+  /// Notes that a step of this backup is stored. Only `backup archive` adds steps to the newest one.
   mutating func confirm(_ backup: Int64, now: Int64) {
-    base = max(min(backup, now), base > now ? 0 : base)
-    archive = now
+    if backup == base {
+      archive = now
+    } else if backup > base || base > now + Self.clockErrorMicroseconds {
+      base = backup
+    }
   }
 
   func collect(into set: inout MetricSet, now: Int64) {
