@@ -80,6 +80,7 @@ package final class StatementTallies {
   private var failed: [[ExactText]: Tally] = [:]
   private var periods: [(beganAt: UInt64, ranking: StatementRanking)] = []
   private var periodBeganAt = Loop.now
+  package let forOlderConsoles = OlderConsoleStatements()
 
   package init() {}
 

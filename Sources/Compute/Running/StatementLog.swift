@@ -49,6 +49,7 @@ package final class StatementLog {
     session.activity.changed = run.start + run.elapsedMicroseconds
     let milliseconds = Double(session.activity.changed - run.start) / 1000
     if milliseconds >= session.statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
+    if milliseconds >= OlderConsoleStatements.slowMilliseconds { keepSlow(run, milliseconds) }
     if !session.isInBlock { countTransaction(endingWith: run.outcome) }
     guard let outcome = run.outcome else { return countFailure(run, scope, milliseconds) }
     let (command, tallies) = (run.command, session.services.tallies)
@@ -65,7 +66,7 @@ package final class StatementLog {
     for _ in 0..<run.calls {
       tally.add(milliseconds: milliseconds / Double(run.calls), rows: outcome.rowCount / run.calls)
     }
-    if tally.needsPlan { keepPlan(of: run, in: tally) }
+    if tally.needsPlan { tally.keep(plan: shortPlan(run)) }
     guard let id = tally.table, case let table = id.rawValue else { return }
     countWrite(outcome, id)
     switch outcome {
@@ -98,12 +99,21 @@ package final class StatementLog {
     else { return }
     tally.addCost(of: scope.cancellation)
     tally.add(milliseconds: milliseconds, rows: 0)
-    if tally.needsPlan { keepPlan(of: run, in: tally) }
+    if tally.needsPlan { tally.keep(plan: shortPlan(run)) }
   }
 
-  private func keepPlan(of run: StatementRun, in tally: StatementTallies.Tally) {
+  private func keepSlow(_ run: StatementRun, _ milliseconds: Double) {
+    session.services.tallies.forOlderConsoles.add {
+      .with {
+        ($0.user, $0.database, $0.query) = (session.user, session.database, run.command.shown(run.command.text))
+        ($0.start, $0.milliseconds, $0.plan) = (run.start, milliseconds, String((shortPlan(run) ?? "").prefix(8192)))
+      }
+    }
+  }
+
+  private func shortPlan(_ run: StatementRun) -> String? {
     // The plan of a long statement would be long too.
-    tally.keep(plan: run.command.text.utf8.count < 8192 && run.parameters.count < 100 ? planText(run) : nil)
+    run.command.text.utf8.count < 8192 && run.parameters.count < 100 ? planText(run) : nil
   }
 
   private func logSlow(_ run: StatementRun, _ milliseconds: Double) {

@@ -30,6 +30,8 @@ package nonisolated struct Kunlog_Operations_V1_DescribeRequest: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
+  package var withStatements: Bool = false
+
   package var withMetrics: Bool = false
 
   package var withLoad: Bool = false
@@ -66,6 +68,22 @@ package nonisolated struct Kunlog_Operations_V1_NodeDescription: @unchecked Send
   package var timeMicroseconds: Int64 {
     get {_storage._timeMicroseconds}
     set {_uniqueStorage()._timeMicroseconds = newValue}
+  }
+
+  /// Of a compute node, if asked for. How many statements since its start have taken up to each bound; the last count is for the rest.
+  package var boundSeconds: [Double] {
+    get {_storage._boundSeconds}
+    set {_uniqueStorage()._boundSeconds = newValue}
+  }
+
+  package var statements: [UInt64] {
+    get {_storage._statements}
+    set {_uniqueStorage()._statements = newValue}
+  }
+
+  package var failedStatements: UInt64 {
+    get {_storage._failedStatements}
+    set {_uniqueStorage()._failedStatements = newValue}
   }
 
   /// Of a further loop of a compute node, if asked for: what its node adds to its own metrics, as Prometheus' text.
@@ -671,6 +689,9 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
   /// Who waits for table locks at this node.
   package var lockWaits: [Kunlog_Operations_V1_NodeActivity.LockWait] = []
 
+  /// With the statements: the last ones that were slow.
+  package var slowStatements: [Kunlog_Operations_V1_NodeActivity.SlowStatement] = []
+
   /// Statements of clients, by the names of MySQL's SHOW STATUS.
   package var counters: Dictionary<String,UInt64> = [:]
 
@@ -922,6 +943,29 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
     fileprivate var _blocker: Kunlog_Operations_V1_SessionName? = nil
   }
 
+  package nonisolated struct SlowStatement: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var user: String = String()
+
+    package var database: String = String()
+
+    package var query: String = String()
+
+    package var start: Int64 = 0
+
+    package var milliseconds: Double = 0
+
+    /// As EXPLAIN shows it; empty if it has none.
+    package var plan: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package init() {}
 }
 
@@ -1104,7 +1148,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.operations.v1"
 
 nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".DescribeRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{4}\u{2}with_metrics\0\u{3}with_load\0\u{c}\u{1}\u{1}")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{3}with_metrics\0\u{3}with_load\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1112,6 +1156,7 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.withStatements) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.withMetrics) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.withLoad) }()
       default: break
@@ -1120,6 +1165,9 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.withStatements != false {
+      try visitor.visitSingularBoolField(value: self.withStatements, fieldNumber: 1)
+    }
     if self.withMetrics != false {
       try visitor.visitSingularBoolField(value: self.withMetrics, fieldNumber: 2)
     }
@@ -1130,6 +1178,7 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_DescribeRequest, rhs: Kunlog_Operations_V1_DescribeRequest) -> Bool {
+    if lhs.withStatements != rhs.withStatements {return false}
     if lhs.withMetrics != rhs.withMetrics {return false}
     if lhs.withLoad != rhs.withLoad {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
@@ -1139,13 +1188,16 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeDescription"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{2}\u{4}metrics\0\u{1}load\0\u{2}\u{7}zone\0\u{c}\u{4}\u{3}")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{3}bound_seconds\0\u{1}statements\0\u{3}failed_statements\0\u{1}metrics\0\u{1}load\0\u{2}\u{7}zone\0")
 
   fileprivate class _StorageClass {
     var _version: String = String()
     var _metricsAddress: String = String()
     var _zone: String = String()
     var _timeMicroseconds: Int64 = 0
+    var _boundSeconds: [Double] = []
+    var _statements: [UInt64] = []
+    var _failedStatements: UInt64 = 0
     var _metrics: Data = Data()
     var _load: Kunlog_Operations_V1_NodeLoad? = nil
 
@@ -1162,6 +1214,9 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
       _metricsAddress = source._metricsAddress
       _zone = source._zone
       _timeMicroseconds = source._timeMicroseconds
+      _boundSeconds = source._boundSeconds
+      _statements = source._statements
+      _failedStatements = source._failedStatements
       _metrics = source._metrics
       _load = source._load
     }
@@ -1185,6 +1240,9 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
         case 1: try { try decoder.decodeSingularStringField(value: &_storage._version) }()
         case 2: try { try decoder.decodeSingularStringField(value: &_storage._metricsAddress) }()
         case 3: try { try decoder.decodeSingularInt64Field(value: &_storage._timeMicroseconds) }()
+        case 4: try { try decoder.decodeRepeatedDoubleField(value: &_storage._boundSeconds) }()
+        case 5: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._statements) }()
+        case 6: try { try decoder.decodeSingularUInt64Field(value: &_storage._failedStatements) }()
         case 7: try { try decoder.decodeSingularBytesField(value: &_storage._metrics) }()
         case 8: try { try decoder.decodeSingularMessageField(value: &_storage._load) }()
         case 15: try { try decoder.decodeSingularStringField(value: &_storage._zone) }()
@@ -1209,6 +1267,15 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
       if _storage._timeMicroseconds != 0 {
         try visitor.visitSingularInt64Field(value: _storage._timeMicroseconds, fieldNumber: 3)
       }
+      if !_storage._boundSeconds.isEmpty {
+        try visitor.visitPackedDoubleField(value: _storage._boundSeconds, fieldNumber: 4)
+      }
+      if !_storage._statements.isEmpty {
+        try visitor.visitPackedUInt64Field(value: _storage._statements, fieldNumber: 5)
+      }
+      if _storage._failedStatements != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._failedStatements, fieldNumber: 6)
+      }
       if !_storage._metrics.isEmpty {
         try visitor.visitSingularBytesField(value: _storage._metrics, fieldNumber: 7)
       }
@@ -1231,6 +1298,9 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
         if _storage._metricsAddress != rhs_storage._metricsAddress {return false}
         if _storage._zone != rhs_storage._zone {return false}
         if _storage._timeMicroseconds != rhs_storage._timeMicroseconds {return false}
+        if _storage._boundSeconds != rhs_storage._boundSeconds {return false}
+        if _storage._statements != rhs_storage._statements {return false}
+        if _storage._failedStatements != rhs_storage._failedStatements {return false}
         if _storage._metrics != rhs_storage._metrics {return false}
         if _storage._load != rhs_storage._load {return false}
         return true
@@ -2332,7 +2402,7 @@ nonisolated extension Kunlog_Operations_V1_StatementRanking.Entry: SwiftProtobuf
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeActivity"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0\u{2}\u{2}counters\0\u{1}rankings\0\u{c}\u{7}\u{1}")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0\u{3}slow_statements\0\u{1}counters\0\u{1}rankings\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2346,6 +2416,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
       case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: &self.views) }()
       case 5: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: &self.databases) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.lockWaits) }()
+      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.slowStatements) }()
       case 8: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: &self.counters) }()
       case 9: try { try decoder.decodeRepeatedMessageField(value: &self.rankings) }()
       default: break
@@ -2372,6 +2443,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if !self.lockWaits.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.lockWaits, fieldNumber: 6)
     }
+    if !self.slowStatements.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.slowStatements, fieldNumber: 7)
+    }
     if !self.counters.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: self.counters, fieldNumber: 8)
     }
@@ -2388,6 +2462,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if lhs.views != rhs.views {return false}
     if lhs.databases != rhs.databases {return false}
     if lhs.lockWaits != rhs.lockWaits {return false}
+    if lhs.slowStatements != rhs.slowStatements {return false}
     if lhs.counters != rhs.counters {return false}
     if lhs.rankings != rhs.rankings {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
@@ -2829,6 +2904,61 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.LockWait: SwiftProtobuf.
     if lhs._waiter != rhs._waiter {return false}
     if lhs._blocker != rhs._blocker {return false}
     if lhs.isBehindRequest != rhs.isBehindRequest {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeActivity.SlowStatement: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".SlowStatement"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}database\0\u{1}query\0\u{1}start\0\u{1}milliseconds\0\u{1}plan\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.user) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.database) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.query) }()
+      case 4: try { try decoder.decodeSingularInt64Field(value: &self.start) }()
+      case 5: try { try decoder.decodeSingularDoubleField(value: &self.milliseconds) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.plan) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.user.isEmpty {
+      try visitor.visitSingularStringField(value: self.user, fieldNumber: 1)
+    }
+    if !self.database.isEmpty {
+      try visitor.visitSingularStringField(value: self.database, fieldNumber: 2)
+    }
+    if !self.query.isEmpty {
+      try visitor.visitSingularStringField(value: self.query, fieldNumber: 3)
+    }
+    if self.start != 0 {
+      try visitor.visitSingularInt64Field(value: self.start, fieldNumber: 4)
+    }
+    if self.milliseconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.milliseconds, fieldNumber: 5)
+    }
+    if !self.plan.isEmpty {
+      try visitor.visitSingularStringField(value: self.plan, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.SlowStatement, rhs: Kunlog_Operations_V1_NodeActivity.SlowStatement) -> Bool {
+    if lhs.user != rhs.user {return false}
+    if lhs.database != rhs.database {return false}
+    if lhs.query != rhs.query {return false}
+    if lhs.start != rhs.start {return false}
+    if lhs.milliseconds != rhs.milliseconds {return false}
+    if lhs.plan != rhs.plan {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -69,6 +69,7 @@ package final class ClusterActivity {
         }
       }
       guard request.withStatements else { return }
+      $0.slowStatements = services.tallies.forOlderConsoles.slow
       ($0.statements, $0.tables, $0.databases) = (
         services.tallies.all, services.tallies.tables, services.tallies.databases
       )

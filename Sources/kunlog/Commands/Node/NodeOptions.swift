@@ -141,8 +141,10 @@ final class NodeProcess {
       role.server.addDescriptors(ProtocolOperationsDescriptors.fileDescriptorSet)
       let usage = ProcessMetrics()
       role.server.handle(OperationMethods.describe) { request, _ in
+        let metrics = request.withStatements ? await role.monitoring.metrics() : nil
         let load = request.withLoad ? NodeLoad([await role.monitoring.metrics(), usage.collect()]) : nil
         return .with {
+          if let metrics { $0.addStatements(from: metrics) }
           if let load { $0.load = load }
           if request.withMetrics, let added = role.addedMetrics?() { $0.metrics = .init(PrometheusText.render(added)) }
           ($0.version, $0.timeMicroseconds) = (BuildInformation.name, Loop.wallClockMicroseconds())
