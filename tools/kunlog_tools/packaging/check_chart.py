@@ -196,10 +196,13 @@ def check_scaling(release: Release, load: Load) -> None:
     release.kunlog("table", "move", "credits", "--to", "3")
     load.verify("a table moved to a new shard")
 
+    revision = json.loads(release.api.helm("status", "db", "--output=json"))["version"]
     expect("fewer replicas are refused", "cannot be changed" in refusal(lambda: release.upgrade("storage.replicas=1")))
     expect("fewer shards are refused", "db-check-shards" in refusal(lambda: release.upgrade("shards=2")))
     expect("the refusal says what to do", "shard drain" in release.pods("check-shards")[0].log.read_text())
-    expect("so is a rollback to fewer shards", "db-check-shards" in refusal(lambda: release.api.helm("rollback", "db", "2")))
+    expect("so is a rollback to fewer shards", "db-check-shards" in refusal(lambda: release.api.helm("rollback", "db", "1")))
+    # Helm leaves a refused rollback pending, until another one succeeds.
+    release.api.helm("rollback", "db", str(revision), *WAIT)
     expect("the shard keeps its pods", len(release.pods("shard-3")), 3)
     release.kunlog("shard", "drain", "shard3")
     wait_until("the shard's log is archived, and the shard removed", lambda: release.kunlog("shard", "remove", "shard3"))

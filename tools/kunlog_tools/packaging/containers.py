@@ -143,9 +143,11 @@ class Container:
         return run([*enter, *self._chroot, *command], stdin=subprocess.DEVNULL, timeout=600).strip()
 
     def stop(self, first: signal.Signals = signal.SIGTERM, grace_seconds: float = 60) -> int:
-        """Returns the exit code."""
+        """Returns the exit code, or the negative number of the signal that has ended the container."""
         for number in (first, signal.SIGKILL):
             with contextlib.suppress(Failure, ProcessLookupError, subprocess.TimeoutExpired):
                 os.kill(int(self._first_process()), number)
-                self.process.wait(grace_seconds)
+                code = self.process.wait(grace_seconds)
+                # unshare passes on every signal of its child but this one.
+                return -number if number == signal.SIGKILL else code
         return self.process.wait()
