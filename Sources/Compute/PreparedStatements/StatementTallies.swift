@@ -19,6 +19,9 @@ package final class StatementTallies {
     fileprivate var plan = ""
     fileprivate var planDueMilliseconds = StatementTallies.planMilliseconds
     fileprivate var countsFailures = false
+    /// Its `StatementShape`, user and database.
+    fileprivate var shapeKey: [ExactText] = []
+    fileprivate var shape = ""
 
     package var needsPlan: Bool { figures.total >= planDueMilliseconds }
 
@@ -57,6 +60,32 @@ package final class StatementTallies {
     var milliseconds = 0.0
   }
 
+  /// Tallies added up by shape.
+  @LoopActor
+  private struct Sums {
+    private static let maximum = 1000
+    private var entries: [[ExactText]: StatementRanking.Entry] = [:]
+    private(set) var milliseconds = 0.0
+
+    mutating func add(_ tally: Tally, _ counts: Counts) {
+      if entries.count >= Self.maximum { entries = Dictionary(uniqueKeysWithValues: longest(Self.maximum / 2)) }
+      var entry = entries[tally.shapeKey] ?? StatementRanking.Entry()
+      (entry.query, entry.user, entry.database) = (tally.shape, tally.figures.user, tally.figures.database)
+      entry.calls += counts.calls
+      entry.failures += tally.countsFailures ? counts.calls : 0
+      entry.rows += counts.rows
+      entry.shardRequests += counts.shardRequests
+      entry.milliseconds += counts.milliseconds
+      if !tally.plan.isEmpty { entry.plan = tally.plan }
+      entries[tally.shapeKey] = entry
+      milliseconds += counts.milliseconds
+    }
+
+    func longest(_ count: Int) -> [([ExactText], StatementRanking.Entry)] {
+      entries.sorted { $0.value.milliseconds > $1.value.milliseconds }.prefix(count).map { ($0.key, $0.value) }
+    }
+  }
+
   /// The sessions of a database share it.
   @LoopActor
   package final class DatabaseTally {
@@ -79,6 +108,10 @@ package final class StatementTallies {
   /// The failed statements of the current period. `pg_stat_statements` omits them, but a timeout may be what took the time.
   private var failed: [[ExactText]: Tally] = [:]
   private var periods: [(beganAt: UInt64, ranking: StatementRanking)] = []
+  /// Of the current period. Tallies are added at its end, or when they are forgotten.
+  private var sums = Sums()
+  /// The ranked shapes whose next new text saves its plan, because their texts may never repeat.
+  private var wantedPlans: Set<[ExactText]> = []
   private var periodBeganAt = Loop.now
   package let forOlderConsoles = OlderConsoleStatements()
 
@@ -86,20 +119,21 @@ package final class StatementTallies {
 
   /// nil if too many different statements have failed in this period.
   package func tally(ofFailed query: String, user: String, database: String) -> Tally? {
-    let query = Self.trimmed(query)
+    let query = StatementShape.text(Self.trimmed(query))
     let key = [query, user, database].map(ExactText.init)
     guard failed[key] == nil, failed.count < Self.maximumFailed else { return failed[key] }
     let tally = Tally()
     (tally.figures.query, tally.figures.user, tally.figures.database) = (query, user, database)
     (tally.countsFailures, failed[key]) = (true, tally)
+    (tally.shape, tally.shapeKey) = (query, key)
     return tally
   }
 
   /// Ends the current period. Returns the periods after the one with this id, or all if that one is not kept.
   package func rankings(after id: UInt64) -> [StatementRanking] {
     let changed = statements.values.filter { $0.figures.calls > $0.ranked.calls } + failed.values
-    var ranking = rank(changed.map { ($0, $0.counts(since: $0.ranked)) })
-    for tally in changed { tally.ranked = tally.counts() }
+    for tally in changed { collect(tally) }
+    var ranking = rank(exchange(&sums, with: Sums()), of: changed)
     let now = Loop.now
     ranking.id = now
     periods = periods.suffix(Self.maximumPeriods - 1) + [(periodBeganAt, ranking)]
@@ -111,23 +145,25 @@ package final class StatementTallies {
     }
   }
 
-  package func rankingOfTotals() -> StatementRanking { rank(statements.values.map { ($0, $0.counts()) }) }
+  package func rankingOfTotals() -> StatementRanking {
+    var totals = Sums()
+    for tally in statements.values { totals.add(tally, tally.counts()) }
+    return rank(totals, of: Array(statements.values))
+  }
 
-  private func rank(_ all: [(tally: Tally, counts: Counts)]) -> StatementRanking {
-    var ranking = StatementRanking()
-    ranking.milliseconds = all.reduce(0) { $0 + $1.counts.milliseconds }
-    for (tally, counts) in all.sorted(by: { $0.counts.milliseconds > $1.counts.milliseconds }).prefix(
-      Self.maximumRanked)
-    {
-      var entry = StatementRanking.Entry()
-      (entry.query, entry.user, entry.database) = (tally.figures.query, tally.figures.user, tally.figures.database)
-      (entry.calls, entry.failures, entry.rows) = (counts.calls, tally.countsFailures ? counts.calls : 0, counts.rows)
-      (entry.shardRequests, entry.milliseconds, entry.plan) = (counts.shardRequests, counts.milliseconds, tally.plan)
-      ranking.entries.append(entry)
-      // Plans change, so the next period gets its own.
-      tally.planDueMilliseconds = 0
-    }
-    return ranking
+  private func collect(_ tally: Tally) {
+    guard tally.figures.calls > tally.ranked.calls else { return }
+    sums.add(tally, tally.counts(since: tally.ranked))
+    tally.ranked = tally.counts()
+  }
+
+  private func rank(_ sums: Sums, of tallies: [Tally]) -> StatementRanking {
+    let longest = sums.longest(Self.maximumRanked)
+    // Plans change, so one text of each ranked shape saves its plan again.
+    wantedPlans = Set(longest.map(\.0))
+    var wanted = wantedPlans
+    for tally in tallies where wanted.remove(tally.shapeKey) != nil { tally.planDueMilliseconds = 0 }
+    return .with { ($0.entries, $0.milliseconds) = (longest.map(\.1), sums.milliseconds) }
   }
 
   package var all: [NodeActivity.Statement] { statements.values.map(\.figures) }
@@ -143,6 +179,9 @@ package final class StatementTallies {
     if statements.count >= Self.maximum { forget(Self.maximum / 10) }
     let tally = Tally()
     (tally.figures.query, tally.figures.user, tally.figures.database, tally.table) = (query, user, database, table())
+    tally.shape = StatementShape.text(query)
+    tally.shapeKey = [tally.shape, user, database].map(ExactText.init)
+    if wantedPlans.remove(tally.shapeKey) != nil { tally.planDueMilliseconds = 0 }
     statements[[query, user, database].map(ExactText.init)] = tally
     return tally
   }
@@ -156,8 +195,67 @@ package final class StatementTallies {
   /// Forgets the statements that have taken the least time.
   package func forget(_ count: Int = .max) {
     for (key, tally) in statements.sorted(by: { $0.value.figures.total < $1.value.figures.total }).prefix(count) {
+      collect(tally)
       tally.isForgotten = true
       statements[key] = nil
+    }
+  }
+}
+
+/// Groups the statements of both dialects for rankings. It is only shown, so an unusual quoting can at worst misplace a call.
+package enum StatementShape {
+  /// The text without comments, and with one `?` for each literal, parameter, or list of them.
+  package static func text(_ query: String) -> String {
+    let space = UInt8(ascii: " ")
+    var (rest, shape) = (Array(query.utf8)[...], [UInt8]())
+    while let byte = rest.popFirst() {
+      switch Unicode.Scalar(byte) {
+      case "-" where rest.first == byte: rest = rest.drop { $0 != UInt8(ascii: "\n") }
+      // MySQL runs the text of /*! … */.
+      case "/" where rest.first == UInt8(ascii: "*") && !rest.starts(with: "*!".utf8):
+        repeat { rest.removeFirst() } while !rest.isEmpty && !rest.starts(with: "*/".utf8)
+        rest = rest.dropFirst(2)
+        fallthrough
+      case " ", "\t", "\n", "\r": if shape.last ?? space != space { shape.append(space) }
+      case "\"", "`":
+        let name = rest.prefix(rest.prefix { $0 != byte }.count + 1)
+        shape.append(byte)
+        shape += name
+        rest = rest.dropFirst(name.count)
+      case "'":
+        // A backslash escapes, except in PostgreSQL's '\'.
+        if rest.starts(with: "\\'".utf8) { rest.removeFirst() }
+        while let next = rest.popFirst(), next != byte || rest.first == byte {
+          if next == byte || next == UInt8(ascii: "\\") { rest = rest.dropFirst() }
+        }
+        addValue(to: &shape)
+      case "0"..."9" where !isInWord(shape.last ?? space), "?":
+        if shape.last == UInt8(ascii: "$") { shape.removeLast() }
+        rest = rest.drop { isInWord($0) || $0 == UInt8(ascii: ".") }
+        addValue(to: &shape)
+      case ")":
+        shape.append(byte)
+        // Further rows of VALUES.
+        if ends(shape, "(?), (?)") { shape.removeLast(5) } else if ends(shape, "(?),(?)") { shape.removeLast(4) }
+      default: shape.append(byte)
+      }
+    }
+    return String(decoding: shape.dropLast(shape.last == space ? 1 : 0), as: UTF8.self)
+  }
+
+  private static func addValue(to shape: inout [UInt8]) {
+    if ends(shape, "?, ") { shape.removeLast() }
+    if ends(shape, "?,") { shape.removeLast() } else { shape.append(UInt8(ascii: "?")) }
+  }
+
+  private static func ends(_ shape: [UInt8], _ end: String) -> Bool {
+    shape.suffix(end.utf8.count).elementsEqual(end.utf8)
+  }
+
+  private static func isInWord(_ byte: UInt8) -> Bool {
+    switch Unicode.Scalar(byte) {
+    case "a"..."z", "A"..."Z", "0"..."9", "_": true
+    default: byte >= 0x80
     }
   }
 }

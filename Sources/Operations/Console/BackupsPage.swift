@@ -30,8 +30,8 @@ struct BackupsPage: Encodable {
       state = ImportDocument(one)
       guard !one.phase.hasEnded else { return }
       verbs = [one.isPaused ? "resume" : "pause"]
-      if one.phase == .ready, !one.isPaused { verbs.append("cut") }
       if one.phase.isBeforeCut { verbs.append("abort") }
+      if one.phase == .ready, !one.isPaused { verbs.append("cut") }
       if one.phase == .cut { verbs += one.plan.keepsSource && !one.isPaused ? ["reverse", "finish"] : ["finish"] }
     }
   }

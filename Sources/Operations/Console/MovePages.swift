@@ -32,7 +32,9 @@ struct MovesPage: Encodable {
     let starts = Set(Set(moves.ended.values.map(\.startedIndex)).sorted().suffix(Self.endedShown))
     let endedMoves = moves.ended.values.filter { starts.contains($0.startedIndex) }.sorted { $0.plan.id < $1.plan.id }
     migrations = (moves.open.values.sorted { $0.plan.id < $1.plan.id } + endedMoves).map {
-      MigrationDocument($0, image)
+      var move = MigrationDocument($0, image)
+      move.table = move.table ?? timeline.step(at: move.startedIndex)?.movedTables[move.id]
+      return move
     }
     let endedChanges = changes.ended.values.sorted { $0.changedIndex > $1.changedIndex }.prefix(Self.endedShown)
     schemaChanges = (changes.open.values.sorted { $0.plan.id < $1.plan.id } + endedChanges).map {

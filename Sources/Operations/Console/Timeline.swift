@@ -12,6 +12,8 @@ final class Timeline {
     var timeMicroseconds: Int64
     var principal: String
     var events: [Event]
+    /// The tables of the migrations that it plans. A later image may lack their tablets.
+    var movedTables: [UInt64: String] = [:]
   }
 
   private static let stepsPerImage = 64
@@ -86,6 +88,9 @@ final class Timeline {
     steps.append(
       Step(index: record.index, timeMicroseconds: record.timeMicroseconds, principal: record.principal, events: events))
     for event in events { newest.apply(event, at: record.index) }
+    for case .migration(.planned(let plan)) in events {
+      steps[steps.count - 1].movedTables[plan.id.rawValue] = newest.tableName(of: plan)
+    }
     (newest.index, reachedIndex) = (record.index, record.index)
   }
 

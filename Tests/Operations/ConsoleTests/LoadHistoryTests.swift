@@ -107,10 +107,12 @@ struct LoadHistoryTests {
     for second in stride(from: 0, through: 90_000, by: 10) { add(at: second, []) }
     #expect(history.tier(from: 0).frames.count == 721)
     #expect(history.tier(from: 89_000_000).frames.count == 361)
-    for _ in 1...50 { history.add(.init(time: 90_005_000, text: "DDL", record: 1)) }
+    for _ in 1...49 { history.add(.init(time: 90_005_000, text: "DDL", record: 1, isMinor: true)) }
+    history.add(.init(time: 90_006_000, text: "move", record: 2))
     add(at: 90_010, [], Dictionary(uniqueKeysWithValues: (1...100).map { ("q\($0)", Double($0)) }))
     let last = total(90_000, 90_010)
     #expect([last.marks.count, last.markCount, last.statements.ranked.count] == [10, 50, 20])
+    #expect(last.marks.last?.text == "move")
     #expect(last.statements.ranked.last?.query == "q81")
     #expect(last.statements.milliseconds == 5050)
   }

@@ -25,6 +25,29 @@ struct RankingTests {
     #expect(tallies.rankings(after: try #require(later.last).id).map(\.entries.count) == [0])
   }
 
+  @Test(
+    "A shape has no literals or comments",
+    arguments: [
+      ("select v1 from t2 where i=$12 /*trace='7'*/", "select v1 from t2 where i=?"),
+      ("-- why\n call  p(1.5e3, 'it''s', 'a\\'b', '')", "call p(?)"),
+      (
+        "select \"a 1\", `2` where v like '%3%' escape '\\' offset 40",
+        "select \"a 1\", `2` where v like ? escape ? offset ?"
+      ),
+      ("insert into é1 values (1,2), (3,4),(5,6)", "insert into é1 values (?)"),
+      ("select 'cut off", "select ?"), ("select \"cut", "select \"cut"), ("select /*", "select"),
+    ])
+  func shapes(_ query: String, _ shape: String) { #expect(StatementShape.text(query) == shape) }
+
+  @Test("Texts that never repeat are one entry, even if pg_stat_statements has forgotten some")
+  func uniqueTexts() {
+    for number in 1...6000 {
+      tallies.tally("call p(\(number))", user: "u", database: "d") { nil }.add(milliseconds: 1, rows: 0)
+    }
+    #expect(tallies.rankings(after: 0).flatMap(\.entries).map { "\($0.query) \($0.calls)" } == ["call p(?) 6000"])
+    #expect(tallies.tally("call p(0)", user: "u", database: "d") { nil }.needsPlan)
+  }
+
   @Test("Failed calls are ranked, but stay out of pg_stat_statements")
   func failures() {
     run(5)

@@ -66,7 +66,8 @@ export function action(label, question, parameters, choices = () => []) {
       dialog(question, [form, notice("bad", error.message)]);
     }
   }
-  return h("button", { onclick: confirm }, `${label}…`);
+  // The key keeps a button from turning into another action during a click.
+  return h("button", { onclick: confirm, "data-key": question }, `${label}…`);
 }
 
 async function run(question, command, parameters) {

@@ -22,9 +22,11 @@ package struct LoadHistory {
     package var text: String
     /// nil for what the metadata log does not record: restarts and changes of leaders.
     var record: UInt64?
+    /// A change of the catalog. These can be frequent, so a full frame drops them first.
+    var isMinor: Bool
 
-    package init(time: Int64, text: String, record: UInt64? = nil) {
-      (self.time, self.text, self.record) = (time, text, record)
+    package init(time: Int64, text: String, record: UInt64? = nil, isMinor: Bool = false) {
+      (self.time, self.text, self.record, self.isMinor) = (time, text, record, isMinor)
     }
   }
 
@@ -40,6 +42,13 @@ package struct LoadHistory {
     package var marks: [Mark] = []
     /// With those that are not kept.
     package var markCount = 0
+
+    fileprivate mutating func limitMarks() {
+      while marks.count > LoadHistory.marksPerFrame {
+        // The Events page has the records, but nothing else has the other marks.
+        marks.remove(at: marks.lastIndex(where: \.isMinor) ?? marks.lastIndex { $0.record != nil } ?? marks.count - 1)
+      }
+    }
 
     fileprivate mutating func add(_ later: Frame) {
       record = later.record
@@ -95,11 +104,7 @@ package struct LoadHistory {
       var sum = frames.last?.start == start ? frames.removeLast() : Frame(start: start)
       sum.add(spreadingLongStatements(of: frame))
       sum.statements.keepLongest(LoadHistory.statementsPerFrame)
-      if sum.marks.count > LoadHistory.marksPerFrame {
-        // The Events page has the records, but nothing else has the other marks.
-        let preferred = sum.marks.filter { $0.record == nil } + sum.marks.filter { $0.record != nil }
-        sum.marks = Array(preferred.prefix(LoadHistory.marksPerFrame))
-      }
+      sum.limitMarks()
       frames.append(sum)
     }
   }
@@ -126,9 +131,10 @@ package struct LoadHistory {
     return max(time, recorded.lowerBound) >= recorded.upperBound - hour.span ? hour : day
   }
 
-  package mutating func add(_ mark: @autoclosure () -> Mark) {
+  package mutating func add(_ mark: Mark) {
     open.markCount += 1
-    if open.marks.count < Self.marksPerFrame { open.marks.append(mark()) }
+    open.marks.append(mark)
+    open.limitMarks()
   }
 
   /// Adds a round, which ends the frame before `time`, a multiple of `stepMilliseconds`.

@@ -34,7 +34,10 @@ final class LoadRecorder {
       guard let self, let record = change.record, !record.isRoutine, record.events.contains(where: Self.isMarked)
       else { return }
       let image = client.image
-      history.add(.init(time: Self.now, text: Self.text(of: record.shown, image), record: record.index))
+      history.add(
+        .init(
+          time: Self.now, text: Self.text(of: record.shown, image), record: record.index,
+          isMinor: record.events.contains { $0.family == .catalog }))
     }
     task = LoopActor.start { [self] in
       let step = LoadHistory.stepMilliseconds
@@ -95,22 +98,26 @@ final class LoadRecorder {
     }
   }
 
+  /// As in `kunlog log show`.
+  private static func line(of event: Event?, in record: Record, _ image: Image) -> String {
+    var record = record
+    record.events = event.map { [$0] } ?? []
+    return RecordText.text(record, ObjectNames(image)).drop { $0 != "\n" }.split(whereSeparator: \.isWhitespace).joined(
+      separator: " ")
+  }
+
   private static func text(of record: Record, _ image: Image) -> String {
     let event = record.events.first { $0.family == .migrations && isMarked($0) } ?? record.events.first(where: isMarked)
-    let (kind, names) = (event?.kind ?? "", ObjectNames(image))
     let text =
       switch event {
       case .migration(.planned(let plan)):
         "\(image.tableName(of: plan) ?? "a table"): \(plan.options.reshaping?.text ?? "move to shard \(plan.target)") begins"
       case .migration(.routed(let route)):
-        "\(image.tableName(of: route.tabletID) ?? "a table"): cutover to shard \(route.shardID)"
+        "\(image.migrations.open[route.migrationID].flatMap { image.tableName(of: $0.plan) } ?? "a table"): cutover to shard \(route.shardID)"
       case .noteRecorded(_, let content): String(decoding: content, as: UTF8.self)
-      case .node(let event): "\(kind) \(event.text(names))"
-      case .shard(let event): "\(kind) \(event.text(names))"
-      case .stream(let event): "\(kind) \(event.text(names))"
-      case .settingChanged(let name, _): "\(kind) \(name)"
-      default: kind
+      case .settingChanged(let name, _): "SettingChanged \(name)"
+      default: record.statements.first?.text ?? line(of: event, in: record, image)
       }
-    return "\(String((record.statements.first?.text ?? text).unicodeScalars.prefix(120))), by \(record.principal)"
+    return "\(String(text.unicodeScalars.prefix(120))), by \(record.principal)"
   }
 }

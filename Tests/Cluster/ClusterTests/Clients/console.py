@@ -105,7 +105,7 @@ def spike():
         with connect(port + node) as client:
             while not until.wait(0.1 if until is over else 0):
                 for statement in statements:
-                    client.execute(statement)
+                    client.execute(f"{statement} /* request {time.monotonic_ns()} */")
 
     quick = ["begin", "update visits set page = page + 1 where id = 7", "end", f'select page as "{HOSTILE}" from visits limit 1']
     bad = ["select nextval('reports'), (select count(*) from visits a, visits b where a.page < b.page)"]
@@ -117,6 +117,7 @@ def spike():
             db.execute("comment on table visits is 'the report is deployed'")
             loads += [pool.submit(repeat, node, bad, calm) for node in range(3)]
             assert refused(connect(port), "set statement_timeout = 300; select pg_sleep(60)") == "57014"
+            assert refused(db, "alter role nobody password 'hush'") == "42704"
             for _ in range(2):
                 next_frame()
             calm.set()
@@ -145,6 +146,8 @@ def the_spike_is_explained(browser):
     expect(first.locator("pre")).to_contain_text("Remote")
     # Each call was counted once, and showing the plan has made none.
     expect(first.locator("td").nth(2)).to_have_text(str(db.execute("select last_value from reports").fetchone()[0]))
+    during = json.dumps(ask(f"work?from={began}&to={ended}"))
+    assert "ALTER ROLE" in during and "hush" not in during
     assert ask("work")["statements"][0]["requests"] > 0
     expect(ranking.locator("tr", has_text="pg_sleep")).to_contain_text("1 failed")
     expect(ranking).to_contain_text(HOSTILE)
@@ -284,6 +287,7 @@ def changes_are_steered(page):
     assert pieces() <= 1 and db.execute("select count(*) from invoices").fetchone() == (20000,)
     go(page, "Moves")
     expect(page.get_by_role("group", name="Finished")).to_contain_text("merge")
+    expect(page.locator("main")).not_to_contain_text("a dropped table")
     inspect(page, "finished")
 
 
