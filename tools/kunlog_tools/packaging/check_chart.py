@@ -131,7 +131,7 @@ def check_templates(api: ControlPlane) -> None:
     for values in ((), (*VALUES, "--set=monitoring.enabled=true,console.tlsSecret=tls,existingSecret=keys", rules)):
         api.helm("lint", "--strict", CHART, *values)
     progress("ok: helm lint")
-    for value in ("shards=0", "shard=3", "meta.replicas=2"):
+    for value in ("shards=0", "shard=3", "backup.enable=true", "meta.replicas=2"):
         expect(f"{value} is refused", "schema" in refusal(partial(api.helm, "template", CHART, "--set", value)))
 
 
@@ -142,7 +142,7 @@ def check_installation(release: Release) -> None:
     expect("nodes know their zones", {node.get("zone") for node in release.nodes()}, {"zone-a", "zone-b", "zone-c"})
     expect("liveness probes pass", [pod.name for pod in release.pods() if not pod.probe("livenessProbe")], [])
     meta = release.pods("meta")[0]
-    address = f"postgresql://admin:{release.password}@db/postgres?sslmode=verify-full&sslrootcert=/secrets/ca.pem"
+    address = f"postgresql://admin:{release.password}@db.{DOMAIN}/postgres?sslmode=verify-full&sslrootcert=/secrets/ca.pem"
     expect("psql verifies the Service's name", meta.container.execute("psql", "-Atc", "SELECT 1", address), "1")
     wanted = {f"{pod.name}.db-nodes.default.svc:6100" for pod in release.pods() if "kunlog/admin" not in pod.labels}
 
@@ -213,10 +213,13 @@ def check_scaling(release: Release, load: Load) -> None:
 
 
 def check_backups(release: Release) -> None:
+    def whole_backups() -> int:
+        return release.kunlog("backup", "verify", *BACKUPS, inside="archive").count(": whole")
+
+    before = whole_backups()
     release.api.kubectl("create", "job", "now", "--from=cronjob/db-backup")
     release.api.kubectl("wait", "job/now", "--for=condition=complete", f"--timeout={PATIENCE_SECONDS}s")
-    verified = release.kunlog("backup", "verify", *BACKUPS, inside="archive")
-    expect("the first backup and the CronJob's are whole", verified.count(": whole"), 2)
+    expect("the first backup and the CronJob's are whole", whole_backups(), before + 1)
     without_key = refusal(lambda: release.kunlog("backup", "verify", "--folder=/backups/db", inside="archive"))
     expect("they need the key", "--key-file" in without_key)
     table = ["--table=credits", "--schema=old", f"--to=postgresql://admin:{release.password}@db/postgres"]
@@ -240,6 +243,8 @@ def check(folder: Path) -> None:
     check_scaling(release, load)
     check_backups(release)
     api.helm("uninstall", "db", "--cascade=foreground", *WAIT)
+    expect("an installation must use all volumes", "data-db-shard-3-0" in refusal(lambda: api.helm("install", "db", CHART)))
+    api.kubectl("delete", "pvc", "-l", "app.kubernetes.io/instance=db,app.kubernetes.io/component=shard-3")
     api.helm("install", "db", CHART, *VALUES, *WAIT)
     release.await_nodes(12)
     load.verify("uninstalled and installed again")

@@ -20,7 +20,7 @@ spread:
   zones: ScheduleAnyway
   machines: ScheduleAnyway
 
-# In each role, `options` are further words for the node's command line (docs/reference/commands.md).
+# In each role, `options` are further words for the node's command line, such as [--max-connections=500].
 # The replicas and sizes of meta and storage nodes cannot be changed after the installation.
 meta:
   replicas: 3

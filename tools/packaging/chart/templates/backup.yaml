@@ -26,10 +26,10 @@ spec:
         - name: kunlog
           command: [tini, -g, --, sh, -ec]
           args:
-            # Archiving needs a backup to begin from.
+            # Archiving needs a backup to begin from, and a new one after a gap. This one deletes no older backups.
             - |
-              kunlog backup list --config /etc/kunlog/backup.toml --quick --json | grep -q until \
-                || kunlog backup create --config /etc/kunlog/backup.toml
+              kunlog backup archive --config /etc/kunlog/backup.toml \
+                || kunlog backup create --folder /backups/{{ .Release.Name }} --key-file /secrets/backup.key
               exec kunlog backup archive --config /etc/kunlog/backup.toml --every {{ .Values.backup.archiveEverySeconds }}
           {{- include "kunlog.adminContainer" (list . .Values.backup) | nindent 10 }}
 ---

@@ -1,6 +1,14 @@
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,35}$" .Release.Name) }}
 {{- fail "The release's name is part of host names: begin with a letter, and use at most 36 letters, digits and hyphens." }}
 {{- end }}
+{{- if .Release.IsInstall }}
+{{- range list (print "shard-" (add1 .Values.shards) "-0") (print "shard-1-" .Values.storage.replicas) (print "meta-" .Values.meta.replicas) }}
+{{- $claim := print "data-" $.Release.Name "-" . }}
+{{- if lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $claim }}
+{{- fail (printf "The volume %s of an earlier installation would have no pod. Use its numbers of shards and replicas, or delete the volumes that you no longer need." $claim) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $sets := list (dict "role" "meta") (dict "role" "compute") (dict "role" "manager") }}
 {{- $witnesses := list }}
 {{- range untilStep 1 (int (add1 .Values.shards)) 1 }}
@@ -91,7 +99,7 @@ spec:
             - --replicas={{ include "kunlog.addresses" (list $ $component $values.replicas) }}
             {{- else if eq .role "compute" }}
             {{- $service := print $.Release.Name "." $.Release.Namespace }}
-            {{- range concat (list $.Release.Name $service (print $service ".svc")) $.Values.service.hosts }}
+            {{- range concat (list $.Release.Name $service (print $service ".svc") (print $service ".svc.cluster.local")) $.Values.service.hosts }}
             - --host={{ . }}
             {{- end }}
             {{- end }}
