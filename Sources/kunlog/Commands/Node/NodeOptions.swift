@@ -159,6 +159,9 @@ final class NodeProcess {
       process.isStarted = true
       process.logger.info("ready")
       let settling = Task { @LoopActor in try await launch.pod?.settle() }
+      // The first loop sends SIGINT after SIGTERM. That must not kill a further loop before it has retired its epoch.
+      let secondSignal = role.isFurtherLoop ? SignalHandler(SIGINT) {} : nil
+      defer { secondSignal?.cancel() }
       await process.untilEnd()
       settling.cancel()
       if let failure = process.failure {

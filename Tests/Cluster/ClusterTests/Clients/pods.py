@@ -1,6 +1,7 @@
 """Runs `kunlog pod run` as an orchestrator would. Usage: pods.py PROGRAM FIRST_PORT"""
 
 import json
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -55,6 +56,12 @@ class Pods:
         for name in names:
             self.running[name].kill()
             self.running.pop(name).wait()
+
+    def delete(self, name: str) -> None:
+        """Stops the pod cleanly, and deletes its volume."""
+        self.running[name].terminate()
+        assert self.running[name].wait(60) == 0
+        shutil.rmtree(self.folder / name)
 
     def swap_volumes(self, *names: str) -> None:
         """Restarts the pods with their other volumes, which are empty at first."""
@@ -136,10 +143,43 @@ def check(pods: Pods) -> None:
     assert "kunlog shard drain shard2" in pods.run(*hook, "1", status=1)
 
 
+def check_lost_majority(pods: Pods) -> None:
+    def start_compute() -> int:
+        pods.start("compute-0")
+        pods.wait(["compute-0"])
+        with pods.connect() as session:
+            assert session.execute("SELECT sum(n) FROM u").fetchall() == [(5050,)]
+        return int(json.loads((pods.folder / "compute-0/compute.json").read_text())["nodeID"])
+
+    survivor, *lost = SHARD
+    pods.kill(*SHARD)
+
+    # The only compute pod serves shard 2 after each kind of restart. The kill leaves epochs that cannot be retired.
+    pods.delete("compute-0")
+    node = start_compute()
+    pods.kill("compute-0")
+    assert start_compute() == node
+    pods.delete("compute-0")
+    assert start_compute() == node
+
+    hold = pods.folder / survivor / "hold"
+    hold.touch()
+    for name in lost:
+        shutil.rmtree(pods.folder / name)
+    pods.start(*SHARD)
+    pods.wait([survivor], "waiting: the node is on hold")
+    pods.run("storage", "recover", "--data", f"{survivor}/node", "--yes")
+    hold.unlink()
+    pods.wait(SHARD)
+    with pods.connect() as session:
+        assert session.execute("SELECT sum(n) FROM t").fetchall() == [(10100,)]
+
+
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="kunlog-pods-") as temporary:
         cluster = Pods(sys.argv[1], int(sys.argv[2]), Path(temporary))
         try:
             check(cluster)
+            check_lost_majority(cluster)
         finally:
             cluster.kill(*cluster.running)
