@@ -49,8 +49,13 @@ struct WorkPage: Encodable {
     (step, ranksPeriod) = (plotted.step, recorder.recordsStatements)
     points = plotted.frames(in: shown).map { frame in
       let loads = node.map { name in frame.nodes[name].map { ["node": $0] } ?? [:] } ?? frame.roles
+      var figures = loads.mapValues(\.figures)
+      // The metrics count a long statement's time at its end; the ranking has it where it was spent.
+      if let compute = loads["compute"], frame.statements.milliseconds > 0 {
+        figures["compute"]?.busy = frame.statements.milliseconds / 1000 / compute.seconds
+      }
       return Point(
-        time: frame.start, record: frame.record, loads: loads.mapValues(\.figures),
+        time: frame.start, record: frame.record, loads: figures,
         missing: Array(frame.missing.filter { $0 == node ?? $0 }.sorted().prefix(20)), marks: frame.marks.map(\.text))
     }
     let total = summed.total(in: chosen)

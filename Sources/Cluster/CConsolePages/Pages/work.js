@@ -66,7 +66,7 @@ function markTable({ marks, mark_count }) {
 
 export const work = {
   title: "Work",
-  every: 5000,
+  every: 9000,
   load(parameters) {
     const [from, to] = chosen(parameters) ?? [];
     return ask("work", { from, to, minutes: parameters.minutes, node: parameters.node });

@@ -5,7 +5,7 @@ import ProtocolOperations
 /// What one or more processes did during some time. It holds sums, so that rates and quantiles of longer periods are exact.
 package struct Load {
   /// The time that was measured, without gaps.
-  private var seconds: Double
+  private(set) var seconds: Double
   /// The growth of the counters, and the extremes of the gauges.
   private var sums: NodeLoad
 

@@ -145,7 +145,7 @@ def the_spike_is_explained(browser):
     first.locator("summary").click()
     expect(first.locator("pre")).to_contain_text("Remote")
     # Each call was counted once, and showing the plan has made none.
-    expect(first.locator("td").nth(2)).to_have_text(str(db.execute("select last_value from reports").fetchone()[0]))
+    expect(first.locator("td").nth(2)).to_have_text(format(db.execute("select last_value from reports").fetchone()[0], ","))
     during = json.dumps(ask(f"work?from={began}&to={ended}"))
     assert "ALTER ROLE" in during and "hush" not in during
     assert ask("work")["statements"][0]["requests"] > 0
