@@ -130,8 +130,9 @@ def check_templates(api: ControlPlane) -> None:
     rules = f"--set-file=monitoring.rules={ROOT}/tools/monitoring/alerts.yml"
     for values in ((), (*VALUES, "--set=monitoring.enabled=true,console.tlsSecret=tls,existingSecret=keys", rules)):
         api.helm("lint", "--strict", CHART, *values)
+    api.helm("template", CHART, "--set=storageClass=-,backup.enabled=true,backup.storageClass=-,service.hosts=null")
     progress("ok: helm lint")
-    for value in ("shards=0", "shard=3", "backup.enable=true", "meta.replicas=2"):
+    for value in ("shards=0", "shard=3", "backup.enable=true", "meta.replicas=2", "imagePullSecrets={name}"):
         expect(f"{value} is refused", "schema" in refusal(partial(api.helm, "template", CHART, "--set", value)))
 
 

@@ -3,6 +3,7 @@
 # No image is published: build one (docs/guides/containers.md), and push it to your registry.
 image: kunlog:latest
 imagePullPolicy: IfNotPresent
+# Such as [{name: registry}].
 imagePullSecrets: []
 
 # Raise it to scale out. Before you lower it, drain and remove the last shard.
@@ -11,7 +12,7 @@ shards: 2
 # A Secret of your own with ca.pem, ca.key, password and backup.key. Empty: the chart generates one.
 existingSecret: ""
 
-# For the volumes of meta and storage nodes. Empty: the default class.
+# For the volumes of meta and storage nodes. Empty: the default class. "-": volumes without a class, which you provide.
 storageClass: ""
 nodeSelector: {}
 tolerations: []

@@ -1,5 +1,6 @@
 import AccessControl
 import ArgumentParser
+import CommandSupport
 import Deployment
 import EventLoop
 import FoundationEssentials
@@ -69,6 +70,13 @@ struct QuickstartStart: AsyncParsableCommand {
   func run() async throws {
     let directory = location.directory
     let password = try QuickstartPassword(file: passwordFile)
+    if location.data == nil, let other = ProcessInfo.processInfo.environment["KUNLOG_DATA"],
+      ClusterDirectory(path: other).path != directory.path
+    {
+      StandardStream.error.write(
+        "Warning: kunlog quickstart ignores KUNLOG_DATA, and uses \(directory.path). To use \(other), pass it as --data.\n"
+      )
+    }
     if !supervise {
       try await QuickstartPreparation(
         directory: directory, nodePort: nodePort, postgresPort: postgresPort, mysqlPort: mysqlPort,

@@ -62,7 +62,7 @@ spec:
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: {{ .Values.backup.size }}}}
   {{- with .Values.backup.storageClass }}
-  storageClassName: {{ . }}
+  storageClassName: {{ ternary "" . (eq . "-") | quote }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -99,7 +99,7 @@ spec:
             - --replicas={{ include "kunlog.addresses" (list $ $component $values.replicas) }}
             {{- else if eq .role "compute" }}
             {{- $service := print $.Release.Name "." $.Release.Namespace }}
-            {{- range concat (list $.Release.Name $service (print $service ".svc") (print $service ".svc.cluster.local")) $.Values.service.hosts }}
+            {{- range concat (list $.Release.Name $service (print $service ".svc") (print $service ".svc.cluster.local")) ($.Values.service.hosts | default list) }}
             - --host={{ . }}
             {{- end }}
             {{- end }}
@@ -139,7 +139,7 @@ spec:
         accessModes: [ReadWriteOnce]
         resources: {requests: {storage: {{ $values.size }}}}
         {{- with $.Values.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
   {{- end }}
 ---
