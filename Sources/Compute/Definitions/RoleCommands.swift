@@ -209,6 +209,11 @@ struct RoleCommands {
     guard !password.isEmpty else {
       throw SQLError(.invalidParameterValue, "the empty string is not a valid password")
     }
+    guard password.wholeMatch(of: /md5[0-9a-f]{32}/) == nil else {
+      throw SQLError(
+        .featureNotSupported, "MD5 hashes of passwords are not supported",
+        hint: "Give the password itself, or its SCRAM-SHA-256 verifier.")
+    }
     try RoleVerifier.check(rounds: ImportedHash(password)?.rounds)
     return RoleVerifier.make(password: password, for: session.image)
   }

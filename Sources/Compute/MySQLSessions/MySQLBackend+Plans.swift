@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import Metadata
 import MySQLParser
 import MySQLValues
 import Planning
@@ -135,8 +136,10 @@ extension MySQLBackend {
   ///
   /// - Parameter text: only its length matters.
   package func plan(_ tree: Statement, text: String = "") async throws(SQLError) -> Bound {
-    Bound(
-      command: try await command(tree, text: text.utf8.count > StatementPlans.largeTextBytes ? text : "\0", types: []))
+    let isLarge = text.utf8.count > StatementPlans.largeTextBytes
+    let command = try await command(tree, text: isLarge ? text : "\0", types: [])
+    if !isLarge { command.sharedText = unsharedText.map { text.isEmpty ? PasswordMask.shown($0) : $0 } }
+    return Bound(command: command)
   }
 
   /// Planning waits for table locks. A deadlock there ends the whole transaction, like any other.

@@ -43,6 +43,8 @@ package final class MySQLBackend {
   /// Of the running statement.
   package var completion = Completion()
   var kind = StatementKind.unknown
+  /// The running statement if it has no shared plan, for the statistics of the plans that it makes.
+  private(set) var unsharedText: String?
   var counters = StatusCounters()
   /// For SHOW WARNINGS.
   package var warnings: [(level: String, error: MySQLError, source: SQLError)] = []
@@ -190,6 +192,8 @@ package final class MySQLBackend {
     } else {
       let parsed = try await parse(text.text, arguments: text.text == text.template ? text.values : [])
       kind = .other
+      let outerText = exchange(&unsharedText, with: text.template)
+      defer { unsharedText = outerText }
       if parsed.countsAllRows, case .planned(.select(let query)) = parsed.statement, query.limit != nil {
         try await runCountingAllRows(query, text.text)
       } else {

@@ -1,9 +1,10 @@
 /// Groups the statements of both dialects for rankings. It is only shown, so an unusual quoting can at worst misplace a call.
 package enum StatementShape {
-  /// The text without comments, and with one `?` for each literal, parameter, or list of them.
+  /// The text without comments, and with one `?` for each literal, parameter, or list of them. A long one loses its middle.
   package static func text(_ query: String) -> String {
     let space = UInt8(ascii: " ")
     var (rest, shape) = (Array(query.utf8)[...], [UInt8]())
+    var openings: [Int] = []
     while let byte = rest.popFirst() {
       switch Unicode.Scalar(byte) {
       case "-" where rest.first == byte: rest = rest.drop { $0 != UInt8(ascii: "\n") }
@@ -31,15 +32,31 @@ package enum StatementShape {
         addValue(to: &shape)
       case ")":
         shape.append(byte)
-        // Further rows of VALUES.
-        if ends(shape, "(?), (?)") { shape.removeLast(5) } else if ends(shape, "(?),(?)") { shape.removeLast(4) }
+        if let start = openings.popLast() { endList(at: start, &shape) }
+      case "(":
+        openings.append(shape.count)
+        shape.append(byte)
       default: shape.append(byte)
       }
     }
-    return String(decoding: shape.dropLast(shape.last == space ? 1 : 0), as: UTF8.self)
+    if shape.last == space { shape.removeLast() }
+    if shape.count > StatementTallies.shownLength { shape.replaceSubrange(300..<shape.count - 700, with: " … ".utf8) }
+    return String(decoding: shape, as: UTF8.self)
+  }
+
+  /// The rows of VALUES become one `(?)`, whatever they hold.
+  private static func endList(at start: Int, _ shape: inout [UInt8]) {
+    let before = shape.prefix(start).suffix(12).filter { $0 != UInt8(ascii: " ") }.map { $0 | 0x20 }
+    if ends(before, "values") {
+      shape.replaceSubrange(start..., with: "(?)".utf8)
+    } else if ends(before, "values(?),"), let comma = shape.prefix(start).lastIndex(of: UInt8(ascii: ",")) {
+      shape.removeSubrange(comma...)
+    }
   }
 
   private static func addValue(to shape: inout [UInt8]) {
+    // A sign belongs to the number.
+    if ["(-", ",-", " -", "=-"].contains(where: { ends(shape, $0) }) { shape.removeLast() }
     if ends(shape, "?, ") { shape.removeLast() }
     if ends(shape, "?,") { shape.removeLast() } else { shape.append(UInt8(ascii: "?")) }
   }

@@ -101,6 +101,7 @@ package final class StatementTallies {
 
   /// A statement's plan is kept once its calls have taken this long together, which bounds the cost of writing plans.
   private nonisolated static let planMilliseconds = 10.0
+  package nonisolated static let shownLength = 1024
   private static let maximumRanked = 30
   private static let maximumFailed = 200
   /// Several consoles may ask, and an answer may get lost.
@@ -175,14 +176,17 @@ package final class StatementTallies {
 
   package func tally(_ query: String, user: String, database: String, table: () -> ObjectID?) -> Tally {
     let query = Self.trimmed(query)
-    if let known = statements[[query, user, database].map(ExactText.init)] { return known }
+    let isLong = query.utf8.count > Self.shownLength
+    let key = [isLong ? String(ExactText(query).hashValue) : query, user, database].map(ExactText.init)
+    if let known = statements[key] { return known }
     if statements.count >= Self.maximum { forget(Self.maximum / 10) }
     let tally = Tally()
-    (tally.figures.query, tally.figures.user, tally.figures.database, tally.table) = (query, user, database, table())
+    tally.figures.query = isLong ? String(query.unicodeScalars.prefix(Self.shownLength)) : query
+    (tally.figures.user, tally.figures.database, tally.table) = (user, database, table())
     tally.shape = StatementShape.text(query)
     tally.shapeKey = [tally.shape, user, database].map(ExactText.init)
     if wantedPlans.remove(tally.shapeKey) != nil { tally.planDueMilliseconds = 0 }
-    statements[[query, user, database].map(ExactText.init)] = tally
+    statements[key] = tally
     return tally
   }
 

@@ -56,7 +56,7 @@ package final class StatementLog {
     let tally =
       command.tally.flatMap { $0.isForgotten || $0.figures.user != session.user ? nil : $0 }
       ?? tallies.tally(
-        command.shown(command.sharedText ?? command.text), user: session.user, database: session.database
+        command.talliedText, user: session.user, database: session.database
       ) {
         writtenTable(command.tree)
       }
@@ -94,7 +94,7 @@ package final class StatementLog {
   }
 
   private func countFailure(_ run: StatementRun, _ scope: StatementScope, _ milliseconds: Double) {
-    let query = run.command.shown(run.command.sharedText ?? run.command.text)
+    let query = run.command.talliedText
     guard let tally = session.services.tallies.tally(ofFailed: query, user: session.user, database: session.database)
     else { return }
     tally.addCost(of: scope.cancellation)
@@ -137,19 +137,23 @@ extension SessionActivity {
 
 extension PreparedCommand {
   /// Its text for others: at most 1024 characters, and no password.
-  package func shown(_ text: String) -> String {
+  package func shown(_ text: String, length: Int = StatementTallies.shownLength) -> String {
     switch tree {
     case .createRole: "CREATE ROLE …"
     case .alterRole: "ALTER ROLE …"
     case .select, .insert, .update, .delete, .merge:
       // MySQL's dialect puts a zero byte and its sql_mode before the text, for the plan cache.
-      Self.shortened(text.utf8.first == 0 ? String(text.unicodeScalars.drop { $0 != " " }.dropFirst()) : text)
-    default: Self.shortened(PasswordMask.shown(text))
+      Self.shortened(
+        text.utf8.first == 0 ? String(text.unicodeScalars.drop { $0 != " " }.dropFirst()) : text, to: length)
+    default: Self.shortened(PasswordMask.shown(text), to: length)
     }
   }
 
-  private static func shortened(_ text: String) -> String {
-    text.utf8.count > 1024 ? String(text.unicodeScalars.prefix(1024)) : text
+  /// Longer than what is shown, because generated queries often differ only after a long select list.
+  @LoopActor fileprivate var talliedText: String { shown(sharedText ?? text, length: 16_384) }
+
+  private static func shortened(_ text: String, to length: Int) -> String {
+    text.utf8.count > length ? String(text.unicodeScalars.prefix(length)) : text
   }
 }
 

@@ -35,6 +35,8 @@ struct RankingTests {
         "select \"a 1\", `2` where v like ? escape ? offset ?"
       ),
       ("insert into é1 values (1,2), (3,4),(5,6)", "insert into é1 values (?)"),
+      ("INSERT t VALUES (-1, NULL, \"a\"), (now(), true)", "INSERT t VALUES (?)"),
+      ("a IN (-1, 2)) = -3", "a IN (?)) = ?"),
       ("select 'cut off", "select ?"), ("select \"cut", "select \"cut"), ("select /*", "select"),
     ])
   func shapes(_ query: String, _ shape: String) { #expect(StatementShape.text(query) == shape) }
@@ -46,6 +48,16 @@ struct RankingTests {
     }
     #expect(tallies.rankings(after: 0).flatMap(\.entries).map { "\($0.query) \($0.calls)" } == ["call p(?) 6000"])
     #expect(tallies.tally("call p(0)", user: "u", database: "d") { nil }.needsPlan)
+  }
+
+  @Test("Long texts that differ only at their ends are ranked apart")
+  func longTexts() {
+    for table in ["a", "b", "b"] {
+      let query = "select \(String(repeating: "c, ", count: 700))c from \(table)"
+      tallies.tally(query, user: "u", database: "d") { nil }.add(milliseconds: 1, rows: 0)
+    }
+    #expect(
+      tallies.rankings(after: 0).flatMap(\.entries).map { "\($0.query.suffix(1)) \($0.calls)" } == ["b 2", "a 1"])
   }
 
   @Test("Failed calls are ranked, but stay out of pg_stat_statements")

@@ -13,13 +13,10 @@ struct BackupTimes {
 
   var text: String { "\(base) \(archive)\n" }
 
-  /// Notes that a step of this backup is stored. Only `backup archive` adds steps to the newest one.
+  /// Notes that a step of this backup is stored. Only `backup archive` confirms steps of a known or older one.
   mutating func confirm(_ backup: Int64, now: Int64) {
-    if backup == base {
-      archive = now
-    } else if backup > base || base > now + Self.clockErrorMicroseconds {
-      base = backup
-    }
+    let isNew = backup > base || backup < base && base > now + Self.clockErrorMicroseconds
+    if isNew { base = backup } else { archive = now }
   }
 
   func collect(into set: inout MetricSet, now: Int64) {

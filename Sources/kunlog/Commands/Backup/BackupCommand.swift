@@ -124,7 +124,7 @@ struct BackupCreate: AsyncParsableCommand {
       "backup of \(AuditTime.text(step.time)): \(step.shards.count) shards, \(ByteText.size(step.pieces.reduce(0) { $0 + $1.sizeBytes })); "
         + "\(ByteText.size(UInt64(repository.writtenBytes))) were written")
     if let previous {
-      do { try await writer.extend(previous) } catch {
+      do { try await writer.extend(previous, isLast: true) } catch {
         StandardStream.error.write(
           "No moment between \(repository.end(of: previous)) and this backup can be restored: \(error)\n")
       }

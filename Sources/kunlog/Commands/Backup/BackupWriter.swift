@@ -65,7 +65,8 @@ final class BackupWriter {
     step.shards = try await forShards(image, step.backup) {
       try await $1.entries(after: snapshots[$0] ?? BackupStep.Log())
     }
-    try await put(step, image, started: started)
+    try put(step, started: started)
+    try await confirm(step, image)
     await release(holder)
     let note = "the backup of \(RecordTime.text(step.time)) is complete: \(ByteText.size(UInt64(done))) of snapshots"
     // The backup is good without it.
@@ -74,8 +75,10 @@ final class BackupWriter {
   }
 
   /// Adds a step to a backup.
+  ///
+  /// - Parameter isLast: whether a new backup has replaced it, so that the shards need not hear of the step.
   @discardableResult
-  func extend(_ backup: Repository.Backup) async throws -> BackupStep {
+  func extend(_ backup: Repository.Backup, isLast: Bool = false) async throws -> BackupStep {
     let last = try repository.step(of: backup, at: backup.last)
     try requireOwn(last)
     let started = Loop.now
@@ -85,7 +88,8 @@ final class BackupWriter {
     step.shards = try await forShards(image, step.backup) { shard, copy in
       try await copy.entries(after: .with { $0.through = last.shards[shard]?.through ?? 0 })
     }
-    try await put(step, image, started: started)
+    try put(step, started: started)
+    if !isLast { try await confirm(step, image) }
     return step
   }
 
@@ -103,13 +107,16 @@ final class BackupWriter {
   }
 
   /// - Parameter started: on the loop's clock.
-  private func put(_ step: BackupStep, _ image: Image, started: UInt64) async throws {
+  private func put(_ step: BackupStep, started: UInt64) throws {
     var step = step
     if client.image.featureLevel >= FeatureLevel.epochs {
       step.durationMicroseconds = Int64((Loop.now - started) / 1000)
     }
     try repository.put(step)
-    _ = try await forShards(image, step.backup) { [step] in await $1.confirm(step) }
+  }
+
+  private func confirm(_ step: BackupStep, _ image: Image) async throws {
+    _ = try await forShards(image, step.backup) { await $1.confirm(step) }
   }
 
   private func records(after first: UInt64, through end: UInt64) async throws -> BackupStep.Log {

@@ -55,6 +55,7 @@ def mistake():
     writers = Writers(lambda: connect(port), 16)
     writers.go_on()
     run(kunlog, "backup", "create", *HERE, *CLUSTER, says="2 shards")
+    assert backup_age("backup_archive") == float("inf")
     dump = run("pg_dump", "-h", "127.0.0.1", "-p", port, "-U", "abc", "-a", "-t", "money*", "postgres")
     assert sum(int(line.split("\t")[1]) for line in dump.splitlines() if "\t" in line) == TOTAL
     run(kunlog, "shard", "add", "--replicas", 1, *CLUSTER)
@@ -128,11 +129,11 @@ def commands():
         assert copy.execute("select max(id) from later").fetchone()[0] == 7
 
 
-def backup_age():
+def backup_age(kind="backup"):
     processes = json.loads(pathlib.Path(data, "cluster.json").read_text())["processes"]
     metrics_port = next(process["metrics_port"] for process in processes if process["name"] == "storage-1-1")
     with urllib.request.urlopen(f"http://127.0.0.1:{metrics_port}/metrics") as answer:
-        return float(re.search(r"^kunlog_storage_backup_age_seconds\S* (\S+)", answer.read().decode(), re.MULTILINE)[1])
+        return float(re.search(rf"^kunlog_storage_{kind}_age_seconds\S* (\S+)", answer.read().decode(), re.MULTILINE)[1])
 
 
 def encryption():

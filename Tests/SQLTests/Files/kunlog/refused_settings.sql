@@ -79,3 +79,5 @@ SET standard_conforming_strings = off;
 --> SET
 DO $$BEGIN PERFORM '\n'; END$$;
 --> ERROR 0A000: a backslash in a plain string is not supported while standard_conforming_strings is off
+CREATE ROLE hashed PASSWORD 'md5a3556571e93b0d20722ba62be61e8c2d';
+--> ERROR 0A000: MD5 hashes of passwords are not supported
