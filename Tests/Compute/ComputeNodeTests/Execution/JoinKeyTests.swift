@@ -15,7 +15,7 @@ import Testing
     )
     try await cluster.run("insert into wanted select * from item where id <= 1100")
     try await cluster.run("analyze")
-    for (column, work) in [("id", "rows=1100 loops=1"), ("code", "rows=550 loops=2")] {
+    for (column, work) in [("id", "rows=1100 loops=1"), ("code", "rows=366 loops=3")] {
       let query = "select item.id from wanted join item using (\(column)) order by 1"
       #expect(try await cluster.query(query) == (1...1100).map { [String($0)] })
       let plan = try await cluster.query("explain analyze " + query).compactMap { $0[0] }
