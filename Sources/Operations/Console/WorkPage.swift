@@ -51,8 +51,10 @@ struct WorkPage: Encodable {
       let loads = node.map { name in frame.nodes[name].map { ["node": $0] } ?? [:] } ?? frame.roles
       var figures = loads.mapValues(\.figures)
       // The metrics count a long statement's time at its end; the ranking has it where it was spent.
-      if let compute = loads["compute"], frame.statements.milliseconds > 0 {
-        figures["compute"]?.busy = frame.statements.milliseconds / 1000 / compute.seconds
+      // Only the metrics include planning and waits for table locks.
+      if let compute = loads["compute"] {
+        let measured = compute.figures.busy + frame.statements.movedMilliseconds / 1000 / compute.seconds
+        figures["compute"]?.busy = max(measured, frame.statements.milliseconds / 1000 / compute.seconds)
       }
       return Point(
         time: frame.start, record: frame.record, loads: figures,

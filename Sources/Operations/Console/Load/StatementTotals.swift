@@ -11,6 +11,8 @@ package struct StatementTotals {
   private var entries: [Key: StatementRanking.Entry] = [:]
   /// Of all statements, also those that are not listed.
   package private(set) var milliseconds = 0.0
+  /// The time that `move` has brought here, less the time that it has taken away.
+  private(set) var movedMilliseconds = 0.0
 
   package init(_ rankings: [StatementRanking] = []) {
     for ranking in rankings {
@@ -29,6 +31,7 @@ package struct StatementTotals {
   mutating func add(_ later: StatementTotals) {
     entries.merge(later.entries, uniquingKeysWith: Self.sum)
     milliseconds += later.milliseconds
+    movedMilliseconds += later.movedMilliseconds
   }
 
   /// Moves a part of an entry's time to other totals, without its calls.
@@ -38,6 +41,8 @@ package struct StatementTotals {
     other.add(StatementTotals([.with { ($0.entries, $0.milliseconds) = ([part], time) }]))
     entries[Self.key(entry)]?.milliseconds -= time
     milliseconds -= time
+    movedMilliseconds -= time
+    other.movedMilliseconds += time
   }
 
   mutating func keepLongest(_ count: Int) {
