@@ -184,13 +184,21 @@ package final class StatementPlans {
     async throws(SQLError)
     -> AnalyzedStatement
   {
-    try await lockCommands.planning { () throws(SQLError) in
+    var wait: (command: PreparedCommand, start: UInt64)?
+    var hasPlan = false
+    defer { if let wait { session.endWaitToPlan(wait.command, since: wait.start, hasPlan: hasPlan) } }
+    let analyzed = try await lockCommands.planning { () throws(SQLError) in
       try await planNow(tree, text: text, bytes: text.utf8.count, declaredTypes, of: own)
     } dependencies: {
       $0.dependencies
     } beforeWaiting: {
-      if session.scope == nil { session.waitsToPlan(PreparedCommand(text: text, tree: tree)) }
+      guard session.scope == nil else { return }
+      let command = PreparedCommand(text: text, tree: tree)
+      session.waitsToPlan(command)
+      wait = wait ?? (command, Loop.now)
     }
+    hasPlan = true
+    return analyzed
   }
 
   private func planNow(

@@ -39,7 +39,9 @@ package enum StatementShape {
       default: shape.append(byte)
       }
     }
-    if shape.last == space { shape.removeLast() }
+    // The text may have been cut off within or after a row.
+    if let start = openings.first { endList(at: start, &shape) }
+    while shape.last == space || shape.last == UInt8(ascii: ",") { shape.removeLast() }
     if shape.count > StatementTallies.shownLength { shape.replaceSubrange(300..<shape.count - 700, with: " … ".utf8) }
     return String(decoding: shape, as: UTF8.self)
   }

@@ -47,7 +47,8 @@ package final class StatementLog {
 
   func ended(_ run: StatementRun, _ scope: StatementScope) {
     session.activity.changed = run.start + run.elapsedMicroseconds
-    let milliseconds = Double(session.activity.changed - run.start) / 1000
+    let waited = exchange(&session.activity.lockWaitMilliseconds, with: 0)
+    let milliseconds = Double(session.activity.changed - run.start) / 1000 + waited
     if milliseconds >= session.statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
     if milliseconds >= OlderConsoleStatements.slowMilliseconds { keepSlow(run, milliseconds) }
     if !session.isInBlock { countTransaction(endingWith: run.outcome) }
@@ -135,30 +136,8 @@ extension SessionActivity {
   }
 }
 
-extension PreparedCommand {
-  /// Its text for others: at most 1024 characters, and no password.
-  package func shown(_ text: String, length: Int = StatementTallies.shownLength) -> String {
-    switch tree {
-    case .createRole: "CREATE ROLE …"
-    case .alterRole: "ALTER ROLE …"
-    case .select, .insert, .update, .delete, .merge:
-      // MySQL's dialect puts a zero byte and its sql_mode before the text, for the plan cache.
-      Self.shortened(
-        text.utf8.first == 0 ? String(text.unicodeScalars.drop { $0 != " " }.dropFirst()) : text, to: length)
-    default: Self.shortened(PasswordMask.shown(text), to: length)
-    }
-  }
-
-  /// Longer than what is shown, because generated queries often differ only after a long select list.
-  @LoopActor fileprivate var talliedText: String { shown(sharedText ?? text, length: 16_384) }
-
-  private static func shortened(_ text: String, to length: Int) -> String {
-    text.utf8.count > length ? String(text.unicodeScalars.prefix(length)) : text
-  }
-}
-
 extension StatementOutcome {
-  package var rowCount: Int {
+  fileprivate var rowCount: Int {
     switch self {
     case .selected(let rows), .inserted(let rows, _), .updated(let rows), .deleted(let rows), .merged(let rows),
       .copied(let rows):

@@ -13,6 +13,8 @@ package struct SessionActivity {
   package var start: Int64 = 0
   package var command: PreparedCommand?
   package var changed: Int64 = 0
+  /// How long planning has waited for table locks. It counts for the next statement that ends.
+  package var lockWaitMilliseconds = 0.0
   /// A write that commits at once has a name of its own on the shard.
   package var lastName: [UInt8]?
   /// Its DDL waits for the end of another transaction's DDL.
@@ -53,5 +55,13 @@ extension SessionState {
   package func waitsToPlan(_ command: PreparedCommand) {
     statementMicroseconds = services.now
     (activity.command, activity.changed) = (command, services.clock())
+  }
+
+  /// - Parameter start: on the loop's clock.
+  package func endWaitToPlan(_ command: PreparedCommand, since start: UInt64, hasPlan: Bool) {
+    let milliseconds = Double(Loop.now - start) / 1e6
+    guard !hasPlan else { return activity.lockWaitMilliseconds += milliseconds }
+    services.tallies.tally(ofFailed: command.talliedText, user: user, database: database)?.add(
+      milliseconds: milliseconds, rows: 0)
   }
 }

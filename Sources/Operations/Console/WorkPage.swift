@@ -51,7 +51,7 @@ struct WorkPage: Encodable {
       let loads = node.map { name in frame.nodes[name].map { ["node": $0] } ?? [:] } ?? frame.roles
       var figures = loads.mapValues(\.figures)
       // The metrics count a long statement's time at its end; the ranking has it where it was spent.
-      // Only the metrics include planning and waits for table locks.
+      // Only the metrics include planning.
       if let compute = loads["compute"] {
         let measured = compute.figures.busy + frame.statements.movedMilliseconds / 1000 / compute.seconds
         figures["compute"]?.busy = max(measured, frame.statements.milliseconds / 1000 / compute.seconds)

@@ -37,7 +37,8 @@ struct RankingTests {
       ("insert into é1 values (1,2), (3,4),(5,6)", "insert into é1 values (?)"),
       ("INSERT t VALUES (-1, NULL, \"a\"), (now(), true)", "INSERT t VALUES (?)"),
       ("a IN (-1, 2)) = -3", "a IN (?)) = ?"),
-      ("select 'cut off", "select ?"), ("select \"cut", "select \"cut"), ("select /*", "select"),
+      ("values (1), (2, N", "values (?)"), ("select 'cut off", "select ?"), ("select \"cut", "select \"cut"),
+      ("select /*", "select"),
     ])
   func shapes(_ query: String, _ shape: String) { #expect(StatementShape.text(query) == shape) }
 
