@@ -41,6 +41,10 @@ SELECT * FROM badge;
 --> [number int | mail text]
 --> 1 | b
 --> 2 | b
+-- differs in pieces: without a primary key, only rows of the same piece replace each other
+--< [number int | mail text]
+--< 1 | a
+--< 1 | b
 COMMIT;
 --> OK
 SELECT * FROM person;
