@@ -39,9 +39,9 @@ extension Analyzer {
     }
     let otherLocations = columnLocations
     clause = .groupBy
-    var sets = try groupingSets(core, targets, columns, scope)
+    var sets = try GroupKeys(analyzer: self).sets(core, targets, columns, scope)
     if mysql != nil, sets.count > 1, sets[0].count < sets.count - 1 {
-      sets = try rollupOverRepeatedKeys(core, &targets, &having, columns, scope) ?? sets
+      sets = try GroupKeys(analyzer: self).rollupOverRepeatedKeys(core, &targets, &having, columns, scope) ?? sets
     }
     var groupBy: [TypedExpression] = []
     for key in sets.joined() where !groupBy.contains(key) { groupBy.append(key) }
@@ -159,61 +159,6 @@ extension Analyzer {
     }
   }
 
-  /// The keys of each grouping set; those of GROUP BY alone are one.
-  private func groupingSets(
-    _ core: SelectCore, _ targets: [TypedExpression], _ columns: [Query.Column], _ scope: Scope
-  ) throws(SQLError) -> [[TypedExpression]] {
-    var sets: [[TypedExpression]] = []
-    var known: [Expression: TypedExpression] = [:]
-    for items in try groupingSets(core.groupBy) {
-      var set: [TypedExpression] = []
-      for item in items {
-        let key: TypedExpression
-        if let found = known[item] {
-          key = found
-        } else {
-          key = try targetOrInput(item, .groupBy, core, targets, columns, scope)
-          known[item] = key
-        }
-        if !set.contains(key) { set.append(key) }
-      }
-      if !core.isGroupByDistinct || !sets.contains(where: { Set($0) == Set(set) }) { sets.append(set) }
-    }
-    return sets
-  }
-
-  /// In MySQL's WITH ROLLUP, a repeated key is a level of its own, whose totals have NULL in the column that it names.
-  private func rollupOverRepeatedKeys(
-    _ core: SelectCore, _ targets: inout [TypedExpression], _ having: inout TypedExpression?, _ columns: [Query.Column],
-    _ scope: Scope
-  ) throws(SQLError) -> [[TypedExpression]]? {
-    var (keys, copies, written) = ([TypedExpression](), [TypedExpression: TypedExpression](), targets)
-    var named: [Int: TypedExpression] = [:]
-    for item in try groupingSets(core.groupBy)[0] {
-      let value = try targetOrInput(item, .groupBy, core, written, columns, scope)
-      guard value.literal == nil else { return nil }
-      var key = value
-      while keys.contains(key) {
-        key = typing.declaring(typing.retyped(key, key.type), as: typing.declaredType(of: value))
-      }
-      keys.append(key)
-      let places = written.indices.filter { written[$0] == value }
-      let place: Int? =
-        switch item {
-        case .constant(.integer(let position), _): Int(position) - 1
-        case .column(let name, _, _): places.first { isSameName(columns[$0].name, name[0]) } ?? places.first
-        default: places.first
-        }
-      if let place { named[place] = key }
-      if place == places.first { copies[value] = key }
-    }
-    func replaced(_ part: TypedExpression) -> TypedExpression {
-      if case .aggregate = part { part } else { copies[part] ?? part.mapChildren(replaced) }
-    }
-    (targets, having) = (written.indices.map { named[$0] ?? replaced(written[$0]) }, having.map(replaced))
-    return (0...keys.count).reversed().map { Array(keys.prefix($0)) }
-  }
-
   /// A select list or RETURNING, with `*` expanded.
   func selectTargets(
     _ targets: [SelectTarget], _ scope: Scope
@@ -274,7 +219,7 @@ extension Analyzer {
   }
 
   /// An item of ORDER BY, GROUP BY or DISTINCT ON: an output column or an expression.
-  private func targetOrInput(
+  func targetOrInput(
     _ expression: Expression, _ kind: ClauseKind, _ core: SelectCore, _ targets: [TypedExpression],
     _ columns: [Query.Column], _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
