@@ -137,7 +137,7 @@ extension SessionActivity {
 }
 
 extension StatementOutcome {
-  fileprivate var rowCount: Int {
+  package var rowCount: Int {
     switch self {
     case .selected(let rows), .inserted(let rows, _), .updated(let rows), .deleted(let rows), .merged(let rows),
       .copied(let rows):
