@@ -95,17 +95,20 @@ def confirm(page, label, command, within="main"):
 
 
 def spike():
-    """Quick statements all the time, and one bad query for a while. Returns when that began and ended."""
+    """Quick statements all the time, and one bad query for a while. Returns when that began and ended, and its calls."""
     db.execute("create table visits (id int primary key, page int) with (shard = 1)")
     db.execute("insert into visits select g, g % 100 from generate_series(1, 1500) g")
     db.execute("create sequence reports")
     calm, over = threading.Event(), threading.Event()
 
     def repeat(node, statements, until):
+        rounds = 0
         with connect(port + node) as client:
             while not until.wait(0.1 if until is over else 0):
                 for statement in statements:
                     client.execute(f"{statement} /* request {time.monotonic_ns()} */")
+                rounds += 1
+        return rounds
 
     quick = ["begin", "update visits set page = page + 1 where id = 7", "end", f'select page as "{HOSTILE}" from visits limit 1']
     bad = ["select nextval('reports'), (select count(*) from visits a, visits b where a.page < b.page)"]
@@ -128,13 +131,13 @@ def spike():
         finally:
             calm.set()
             over.set()
-    for load in loads:
-        load.result()
-    return began, ended
+    rounds = [load.result() for load in loads]
+    return began, ended, sum(rounds[1:])
 
 
 def the_spike_is_explained(browser):
-    began, ended = spike()
+    began, ended, calls = spike()
+    drawn = db.execute("select last_value from reports").fetchone()
     # The nodes forget; the console does not.
     db.execute("select pg_stat_statements_reset()")
     page = open_page(browser, f"{address}#token={token}")
@@ -145,7 +148,8 @@ def the_spike_is_explained(browser):
     first.locator("summary").click()
     expect(first.locator("pre")).to_contain_text("Remote")
     # Each call was counted once, and showing the plan has made none.
-    expect(first.locator("td").nth(2)).to_have_text(format(db.execute("select last_value from reports").fetchone()[0], ","))
+    expect(first.locator("td").nth(2)).to_have_text(f"{calls:,}")
+    assert db.execute("select last_value from reports").fetchone() == drawn
     during = json.dumps(ask(f"work?from={began}&to={ended}"))
     assert "ALTER ROLE" in during and "hush" not in during
     assert ask("work")["statements"][0]["requests"] > 0
