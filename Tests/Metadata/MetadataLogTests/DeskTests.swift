@@ -222,18 +222,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(26), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(27), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(27)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(28)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 26, not 27",
+            .featureNotSupported, "the leader understands feature level 27, not 28",
             hint: "Run a newer version of kunlog.")))
   }
 
