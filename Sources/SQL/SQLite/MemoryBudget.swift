@@ -187,7 +187,7 @@ package enum ProcessMemory {
     if let shared { shared.add(bytes) } else { used.add(bytes, ordering: .relaxed) }
   }
 
-  /// By default a quarter of the machine's or the container's memory, and at most an eighth of the address space.
+  /// By default a quarter of the machine's memory, and at most an eighth of the address space.
   package static var limitBytes: Int {
     get { limit.load(ordering: .relaxed) }
     set { limit.store(newValue, ordering: .relaxed) }
@@ -197,14 +197,6 @@ package enum ProcessMemory {
     var space = rlimit()
     getrlimit(__rlimit_resource_t(RLIMIT_AS.rawValue), &space)
     let machine = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
-    return min(min(machine, containerBytes ?? .max) / 4, Int(clamping: space.rlim_cur) / 8)
-  }
-
-  private static var containerBytes: Int? {
-    guard let file = fopen("/sys/fs/cgroup/memory.max", "r") else { return nil }
-    defer { fclose(file) }
-    var line = [UInt8](repeating: 0, count: 32)
-    _ = fread(&line, 1, line.count, file)
-    return Int(String(decoding: line.prefix { $0 > 0x20 }, as: UTF8.self))
+    return min(machine / 4, Int(clamping: space.rlim_cur) / 8)
   }
 }

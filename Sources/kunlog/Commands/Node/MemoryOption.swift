@@ -1,4 +1,5 @@
 import ArgumentParser
+import EventLoop
 import SQLite
 
 /// `--query-memory`, for the nodes that run statements.
@@ -13,5 +14,8 @@ struct MemoryOption: ParsableArguments {
   }
 
   /// Sets the limit of this process.
-  func apply() { if let queryMemory { ProcessMemory.limitBytes = Int(queryMemory) << 20 } }
+  func apply() {
+    let standard = min(ProcessMemory.limitBytes, (ContainerLimits().memoryBytes ?? .max) / 4)
+    ProcessMemory.limitBytes = queryMemory.map { Int($0) << 20 } ?? standard
+  }
 }
