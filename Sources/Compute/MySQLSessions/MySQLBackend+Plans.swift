@@ -95,7 +95,10 @@ extension MySQLBackend {
       !parsed.readsSession, !parsed.countsAllRows, parsed.parameterCount == text.values.count
     else { return nil }
     do {
-      return bind(try await command(tree, text: cacheText(text), types: text.values.map(\.type.oid)), text.values)
+      let command = try await command(tree, text: cacheText(text), types: text.values.map(\.type.oid))
+      let bound = bind(command, text.values)
+      if bound == nil { unsharedWaitMilliseconds = command.lockWaitMilliseconds }
+      return bound
     } catch {
       // It has waited for a table lock in vain.
       if [.lockNotAvailable, .deadlockDetected, .queryCanceled, .adminShutdown].contains(error.sqlState) {
@@ -139,6 +142,7 @@ extension MySQLBackend {
     let isLarge = text.utf8.count > StatementPlans.largeTextBytes
     let command = try await command(tree, text: isLarge ? text : "\0", types: [])
     if !isLarge { command.sharedText = unsharedText.map { text.isEmpty ? PasswordMask.shown($0) : $0 } }
+    command.lockWaitMilliseconds += exchange(&unsharedWaitMilliseconds, with: 0)
     return Bound(command: command)
   }
 
@@ -160,6 +164,11 @@ extension MySQLBackend {
     guard case .planned(let tree) = try await parse(text, arguments: Array(repeating: .null, count: count)).statement
     else { return (count, []) }
     let command = try await plan(tree, text: text).command
+    // This command never runs, so its wait counts by itself.
+    if command.lockWaitMilliseconds > 0 {
+      session.state.countUnplanned(
+        PreparedCommand(text: "PREPARE " + text, tree: tree), milliseconds: command.lockWaitMilliseconds, rows: 0)
+    }
     try checkSystemTables(command)
     if let dependencies = command.analyzed?.dependencies { try session.catalog.checkAccess(dependencies) }
     return (count, command.columns ?? [])

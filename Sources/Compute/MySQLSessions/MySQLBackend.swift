@@ -45,6 +45,8 @@ package final class MySQLBackend {
   var kind = StatementKind.unknown
   /// The running statement if it has no shared plan, for the statistics of the plans that it makes.
   private(set) var unsharedText: String?
+  /// How long the running statement has waited for table locks for a shared plan that it then could not use.
+  var unsharedWaitMilliseconds = 0.0
   var counters = StatusCounters()
   /// For SHOW WARNINGS.
   package var warnings: [(level: String, error: MySQLError, source: SQLError)] = []
@@ -190,6 +192,7 @@ package final class MySQLBackend {
     } else if locals.isEmpty, let bound = try await newSharedPlan(text) {
       try await run(bound)
     } else {
+      defer { unsharedWaitMilliseconds = 0 }
       let parsed = try await parse(text.text, arguments: text.text == text.template ? text.values : [])
       kind = .other
       let outerText = exchange(&unsharedText, with: text.template)
@@ -269,7 +272,9 @@ package final class MySQLBackend {
       try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })
     case .definition(let definition):
       (kind, warnings) = (.definition, [])
-      try await definitions.run(definition, text: text, in: self)
+      try await session.state.countingAsOne(text) { () throws(SQLError) in
+        try await definitions.run(definition, text: text, in: self)
+      }
     case .program(let arguments):
       try await runProgram(text, arguments, receivers: arguments.map { _ in MySQLParser.clientReceiver })
     case .nothing: break

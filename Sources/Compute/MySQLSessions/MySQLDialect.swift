@@ -1,5 +1,7 @@
 import EventLoop
 import Execution
+import MySQLParser
+import PreparedStatements
 import SQLTypes
 import SessionCore
 
@@ -27,6 +29,11 @@ struct MySQLDialect: Dialect {
   var tracksGrantors: Bool { false }
   var bindsForeignKeysToIndexes: Bool { false }
   var allowsPartialGrants: Bool { false }
+
+  func shape(of query: String) -> String {
+    let bytes = Array(query.utf8)
+    return StatementShape.text(bytes, tokens: MySQLScript.tokens(bytes, mode: backend?.variables.mode ?? []))
+  }
 
   func saveVariables() -> @LoopActor () -> Void {
     guard let backend else { return {} }

@@ -85,9 +85,25 @@ package final class StatementPlans {
   package func command(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError)
     -> PreparedCommand
   {
+    var waitStart: UInt64?
+    do throws(SQLError) {
+      let command = try await describe(tree, text: text, declaredTypes) { waitStart = waitStart ?? Loop.now }
+      if let waitStart { command.lockWaitMilliseconds = Double(Loop.now - waitStart) / 1e6 }
+      return command
+    } catch {
+      if let waitStart {
+        session.countFailure(of: PreparedCommand(text: text, tree: tree), milliseconds: Double(Loop.now - waitStart) / 1e6)
+      }
+      throw error
+    }
+  }
+
+  private func describe(_ tree: Statement, text: String, _ declaredTypes: [UInt32], onWait: () -> Void)
+    async throws(SQLError) -> PreparedCommand
+  {
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
-      let analyzed = try await analyze(tree, text: text, declaredTypes: declaredTypes)
+      let analyzed = try await analyze(tree, text: text, declaredTypes: declaredTypes, onWait: onWait)
       return command(text, tree, declaredTypes, analyzed)
     case .show(let name):
       return PreparedCommand(text: text, tree: tree, columns: try SessionSettings.showColumns(name))
@@ -95,7 +111,7 @@ package final class StatementPlans {
       let types: [SQLType] =
         switch inner {
         case .select, .insert, .update, .delete, .merge:
-          try await plan(inner, text: text, declaredTypes: declaredTypes).parameterTypes
+          try await plan(inner, text: text, declaredTypes: declaredTypes, onWait: onWait).parameterTypes
         default: []
         }
       return PreparedCommand(
@@ -104,7 +120,7 @@ package final class StatementPlans {
           .queryPlan(isJSON: options.contains { $0.name == "format" && $0.value == .string("json") })
         ])
     case .cursor(.declare(let declaration)):
-      let analyzed = try await plan(.select(declaration.query), text: text, declaredTypes: declaredTypes)
+      let analyzed = try await plan(.select(declaration.query), text: text, declaredTypes: declaredTypes, onWait: onWait)
       return PreparedCommand(
         text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: analyzed.parameterTypes)
     case .cursor(.fetch(let name, _, isMove: false)):
@@ -180,25 +196,21 @@ package final class StatementPlans {
   // MARK: Plans
 
   /// Plans SELECT, INSERT, UPDATE or DELETE against the current image, once nobody has locked its tables against it.
-  package func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], of own: InternalStatement? = nil)
+  ///
+  /// - Parameter onWait: called before each wait that is not part of a running statement.
+  package func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], of own: InternalStatement? = nil, onWait: () -> Void = {})
     async throws(SQLError)
     -> AnalyzedStatement
   {
-    var wait: (command: PreparedCommand, start: UInt64)?
-    var hasPlan = false
-    defer { if let wait { session.endWaitToPlan(wait.command, since: wait.start, hasPlan: hasPlan) } }
-    let analyzed = try await lockCommands.planning { () throws(SQLError) in
+    try await lockCommands.planning { () throws(SQLError) in
       try await planNow(tree, text: text, bytes: text.utf8.count, declaredTypes, of: own)
     } dependencies: {
       $0.dependencies
     } beforeWaiting: {
       guard session.scope == nil else { return }
-      let command = PreparedCommand(text: text, tree: tree)
-      session.waitsToPlan(command)
-      wait = wait ?? (command, Loop.now)
+      session.waitsToPlan(PreparedCommand(text: text, tree: tree))
+      onWait()
     }
-    hasPlan = true
-    return analyzed
   }
 
   private func planNow(
@@ -223,10 +235,10 @@ package final class StatementPlans {
   }
 
   /// Plans a statement and caches the plan.
-  package func analyze(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError)
-    -> AnalyzedStatement
+  package func analyze(_ tree: Statement, text: String, declaredTypes: [UInt32], onWait: () -> Void = {})
+    async throws(SQLError) -> AnalyzedStatement
   {
-    let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes)
+    let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes, onWait: onWait)
     if !isLarge(text), !session.hasOwnCatalog {
       session.services.planCache.insert(
         text, PlanCache.Entry(tree: tree, analyzed: analyzed, context: context(declaredTypes)))

@@ -1,5 +1,6 @@
 import EventLoop
 import Execution
+import PreparedStatements
 import SQLTypes
 import SessionCore
 
@@ -22,6 +23,8 @@ package struct PostgresDialect: Dialect {
   package var tracksGrantors: Bool { true }
   package var bindsForeignKeysToIndexes: Bool { true }
   package var allowsPartialGrants: Bool { true }
+
+  package func shape(of query: String) -> String { StatementShape.text(query) }
 
   package func saveVariables() -> @LoopActor () -> Void { {} }
 

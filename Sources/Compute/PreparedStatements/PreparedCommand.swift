@@ -27,6 +27,8 @@ package final class PreparedCommand: ParsedStatement {
   }
   /// When the client prepared it, in microseconds since 2000-01-01 UTC.
   @LoopActor package var preparedMicroseconds: Int64 = 0
+  /// How long its planning has waited for table locks. That time counts for its first run.
+  @LoopActor package var lockWaitMilliseconds = 0.0
   /// Of its present plan.
   @LoopActor package internal(set) var workload: WorkloadTallies.Tally?
   /// The catalog and the session's context in which the plan was last found to be valid.

@@ -23,6 +23,8 @@ package final class StatementTallies {
     fileprivate var shapeKey: [ExactText] = []
     fileprivate var shape = ""
 
+    package init() {}
+
     package var needsPlan: Bool { figures.total >= planDueMilliseconds }
 
     /// - Parameter plan: nil if this call has none; a later call is then asked.
@@ -119,8 +121,7 @@ package final class StatementTallies {
   package init() {}
 
   /// nil if too many different statements have failed in this period.
-  package func tally(ofFailed query: String, user: String, database: String) -> Tally? {
-    let query = StatementShape.text(Self.trimmed(query))
+  package func tally(ofFailedShape query: String, user: String, database: String) -> Tally? {
     let key = [query, user, database].map(ExactText.init)
     guard failed[key] == nil, failed.count < Self.maximumFailed else { return failed[key] }
     let tally = Tally()
@@ -174,7 +175,7 @@ package final class StatementTallies {
     query.hasSuffix(";") ? String(Substring(query.utf8.dropLast())) : query
   }
 
-  package func tally(_ query: String, user: String, database: String, table: () -> ObjectID?) -> Tally {
+  package func tally(_ query: String, user: String, database: String, shape: (String) -> String, table: () -> ObjectID?) -> Tally {
     let query = Self.trimmed(query)
     let isLong = query.utf8.count > Self.shownLength
     let key = [isLong ? String(ExactText(query).hashValue) : query, user, database].map(ExactText.init)
@@ -183,7 +184,7 @@ package final class StatementTallies {
     let tally = Tally()
     tally.figures.query = isLong ? String(query.unicodeScalars.prefix(Self.shownLength)) : query
     (tally.figures.user, tally.figures.database, tally.table) = (user, database, table())
-    tally.shape = StatementShape.text(query)
+    tally.shape = shape(query)
     tally.shapeKey = [tally.shape, user, database].map(ExactText.init)
     if wantedPlans.remove(tally.shapeKey) != nil { tally.planDueMilliseconds = 0 }
     statements[key] = tally

@@ -47,21 +47,19 @@ package final class StatementLog {
 
   func ended(_ run: StatementRun, _ scope: StatementScope) {
     session.activity.changed = run.start + run.elapsedMicroseconds
-    let waited = exchange(&session.activity.lockWaitMilliseconds, with: 0)
+    let waited = exchange(&run.command.lockWaitMilliseconds, with: 0)
     let milliseconds = Double(session.activity.changed - run.start) / 1000 + waited
     if milliseconds >= session.statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
     if milliseconds >= OlderConsoleStatements.slowMilliseconds { keepSlow(run, milliseconds) }
     if !session.isInBlock { countTransaction(endingWith: run.outcome) }
-    guard let outcome = run.outcome else { return countFailure(run, scope, milliseconds) }
+    guard let outcome = run.outcome else {
+      guard let tally = session.countFailure(of: run.command, milliseconds: milliseconds) else { return }
+      tally.addCost(of: scope.cancellation)
+      if tally.needsPlan { tally.keep(plan: shortPlan(run)) }
+      return
+    }
     let (command, tallies) = (run.command, session.services.tallies)
-    let tally =
-      command.tally.flatMap { $0.isForgotten || $0.figures.user != session.user ? nil : $0 }
-      ?? tallies.tally(
-        command.talliedText, user: session.user, database: session.database
-      ) {
-        writtenTable(command.tree)
-      }
-    command.tally = tally
+    let tally = tally(of: command)
     tally.addCost(of: scope.cancellation)
     measure(command, calls: run.calls, rows: outcome.rowCount, milliseconds: milliseconds / Double(run.calls))
     for _ in 0..<run.calls {
@@ -94,13 +92,17 @@ package final class StatementLog {
     }
   }
 
-  private func countFailure(_ run: StatementRun, _ scope: StatementScope, _ milliseconds: Double) {
-    let query = run.command.talliedText
-    guard let tally = session.services.tallies.tally(ofFailed: query, user: session.user, database: session.database)
-    else { return }
-    tally.addCost(of: scope.cancellation)
-    tally.add(milliseconds: milliseconds, rows: 0)
-    if tally.needsPlan { tally.keep(plan: shortPlan(run)) }
+  private func tally(of command: PreparedCommand) -> StatementTallies.Tally {
+    if let parts = session.activity.parts {
+      parts.table = writtenTable(command.tree)
+      return parts
+    }
+    if let known = command.tally, !known.isForgotten, known.figures.user == session.user { return known }
+    let tally = session.services.tallies.tally(
+      command.talliedText, user: session.user, database: session.database, shape: { session.dialect.shape(of: $0) },
+      table: { writtenTable(command.tree) })
+    command.tally = tally
+    return tally
   }
 
   private func keepSlow(_ run: StatementRun, _ milliseconds: Double) {

@@ -44,6 +44,8 @@ package protocol Dialect {
   /// Whether GRANT and REVOKE only warn about privileges that the role may not pass on.
   var allowsPartialGrants: Bool { get }
 
+  /// The statement's `StatementShape`.
+  func shape(of query: String) -> String
   /// Returns what gives the dialect's variables their present values again, for a statement that must run once more.
   func saveVariables() -> @LoopActor () -> Void
   /// Calls a function that needs the dialect's state of the session. The first argument is its name.

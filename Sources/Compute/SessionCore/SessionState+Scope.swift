@@ -21,7 +21,7 @@ extension SessionState {
     let scope = newScope()
     self.scope = scope
     defer {
-      activity.command?.tally?.addCost(of: scope.cancellation)
+      (activity.parts ?? activity.command?.tally)?.addCost(of: scope.cancellation)
       leave(scope)
     }
     do {
