@@ -185,8 +185,12 @@ package final class ManagerNode {
     return set
   }
 
-  /// Why this manager is not monitoring yet; nil if it is.
-  package var unreadiness: String? { client.isReady ? nil : "the metadata log has not been read yet" }
+  /// Why this manager cannot do its work; nil if it can.
+  package var unreadiness: String? {
+    guard client.isReady else { return "the metadata log has not been read yet" }
+    let seconds = client.silenceMilliseconds / 1000
+    return seconds < 5 ? nil : "it has not heard from the meta leader of its cluster for \(seconds) s"
+  }
 
   private func channel(to node: NodeDefinition) -> RPCChannel {
     let channel = channels[node.id] ?? RPCChannel(host: node.host, port: node.port, tls: configuration.tls)

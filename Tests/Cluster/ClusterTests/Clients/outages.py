@@ -25,9 +25,9 @@ def value(session, sql):
     return session.execute(sql).fetchone()[0]
 
 
-def readiness():
+def readiness(name="compute-1"):
     try:
-        with urllib.request.urlopen(f"http://127.0.0.1:{nodes['compute-1']['ports']['metrics']}/readyz", timeout=60) as page:
+        with urllib.request.urlopen(f"http://127.0.0.1:{nodes[name]['ports']['metrics']}/readyz", timeout=60) as page:
             return page.status
     except urllib.error.HTTPError as error:
         return error.code
@@ -74,12 +74,14 @@ eventually("it is ready again", lambda: readiness() == 200)
 wait_for_status(kunlog, data, 0)
 
 # A node needs the metadata log or a shard. Without both it sends its clients elsewhere.
-with silent("meta", "manager"):
+with silent("meta"):
     db.execute("select pg_sleep(5); insert into one values (2)")
     assert (readiness(), login_error()) == (200, "")
+    eventually("the manager is not ready", lambda: readiness("manager-1") == 503)
     with silent("storage"):
         assert refused(db, "select from one") == "08006"
         eventually("the node is not ready", lambda: readiness() == 503)
         eventually("it refuses logins", lambda: "cannot serve" in login_error())
     eventually("it serves again", lambda: readiness() == 200 and refused(db, "select from one") is None)
 assert value(db, "select sum(n) from one") == 3
+eventually("the manager is ready again", lambda: readiness("manager-1") == 200)
