@@ -54,6 +54,7 @@ package struct ShardCopy {
   package func confirm(_ step: BackupStep) async {
     var request = request
     (request.after, request.archivedMetadataIndex) = (step.shards[request.shardID]?.through ?? 0, step.metadata.through)
+    request.isBase = step.previous == 0
     _ = await channels.ask(replicas, BackupMethods.keep, request)
   }
 

@@ -47,7 +47,7 @@ final class BackupSource {
       try service.check(request.clusterID, request.shardID)
       let record = request.archivedMetadataIndex
       keep(after: request.after, for: request.backup, record: record > 0 ? record : nil)
-      if record > 0 { confirm(request.backup) }
+      if record > 0 { confirm(request.backup, isBase: request.hasIsBase ? request.isBase : nil) }
       return .with {
         $0.isLeader = service.machine.isLeader
         $0.timeMicroseconds = Loop.wallClockMicroseconds()
@@ -79,8 +79,8 @@ final class BackupSource {
     save(lines.joined(), to: holdsPath)
   }
 
-  private func confirm(_ backup: Int64) {
-    service.backupTimes.confirm(backup, now: Loop.wallClockMicroseconds())
+  private func confirm(_ backup: Int64, isBase: Bool?) {
+    service.backupTimes.confirm(backup, isBase: isBase, now: Loop.wallClockMicroseconds())
     save(service.backupTimes.text, to: timesPath)
   }
 

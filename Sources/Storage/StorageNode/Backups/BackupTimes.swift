@@ -13,10 +13,13 @@ struct BackupTimes {
 
   var text: String { "\(base) \(archive)\n" }
 
-  /// Notes that a step of this backup is stored. Only `backup archive` confirms steps of a known or older one.
-  mutating func confirm(_ backup: Int64, now: Int64) {
+  /// Notes that a step of this backup is stored.
+  ///
+  /// - Parameter isBase: nil from an older program. The first step that this replica hears of then counts as the base.
+  mutating func confirm(_ backup: Int64, isBase: Bool?, now: Int64) {
     let isNew = backup > base || backup < base && base > now + Self.clockErrorMicroseconds
-    if isNew { base = backup } else { archive = now }
+    if isNew { base = backup }
+    if !(isBase ?? isNew) { archive = now }
   }
 
   func collect(into set: inout MetricSet, now: Int64) {

@@ -61,6 +61,7 @@ def mistake():
     run(kunlog, "shard", "add", "--replicas", 1, *CLUSTER)
     run(kunlog, "table", "move", "money2", "--to", 3, *CLUSTER)
     run(kunlog, "backup", "archive", *HERE, *CLUSTER)
+    assert backup_age("backup_archive", "storage-3-1") < float("inf"), "the new shard took its first step for a base"
     db.execute("create table later (id serial primary key) partition by range (id)")
     db.execute("create table later1 partition of later for values from (0) to (1000000); insert into later default values")
     writers.go_on()
@@ -129,9 +130,9 @@ def commands():
         assert copy.execute("select max(id) from later").fetchone()[0] == 7
 
 
-def backup_age(kind="backup"):
+def backup_age(kind="backup", name="storage-1-1"):
     processes = json.loads(pathlib.Path(data, "cluster.json").read_text())["processes"]
-    metrics_port = next(process["metrics_port"] for process in processes if process["name"] == "storage-1-1")
+    metrics_port = next(process["metrics_port"] for process in processes if process["name"] == name)
     with urllib.request.urlopen(f"http://127.0.0.1:{metrics_port}/metrics") as answer:
         return float(re.search(rf"^kunlog_storage_{kind}_age_seconds\S* (\S+)", answer.read().decode(), re.MULTILINE)[1])
 
