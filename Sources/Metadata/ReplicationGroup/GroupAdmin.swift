@@ -65,15 +65,25 @@ package final class GroupAdmin<Machine: StateMachine> {
 
   // MARK: - Changing the members
 
+  /// Raft presumes that all members are alive after an election or a rest. A quorum must not count on one without a connection.
+  private var connectedStatus: ReplicaStatus {
+    var status = replica.status
+    for (place, member) in status.members.enumerated()
+    where member.isAlive == true && member.id != replica.configuration.nodeID {
+      status.members[place].isAlive = replica.isConnected(to: member.id)
+    }
+    return status
+  }
+
   private func change(
     _ request: Kunlog_Metadata_V1_ChangeMembersRequest, principal: String
   ) async throws -> ChangeResponse {
     // A leader that is new or was delayed has not heard from all members yet.
-    for _ in 0..<25 where replica.status.members.contains(where: { $0.isAlive == false }) {
+    for _ in 0..<25 where connectedStatus.members.contains(where: { $0.isAlive == false }) {
       try await loopSleep(milliseconds: 20)
     }
     guard replica.isLeader else { return .with { $0.notLeader = notLeader } }
-    let status = replica.status
+    let status = connectedStatus
     guard !status.isJoint, status.configurationIndex <= status.commitIndex else {
       return rejected(Rejection(.objectInUse, "another membership change is under way"))
     }

@@ -102,6 +102,9 @@ struct MembershipTests {
         rejection?.message
           == "of the 2 voters that there would be, only 1 could be reached: the group would stop")
       #expect(rejection?.detail == "Not heard of: node \(others[0]).")
+      // A new leader has not missed the dead one yet.
+      try await group.transferLeadership(to: others[1])
+      #expect(await group.rejection(of: [.remove(leader)])?.detail == "Not heard of: node \(others[0]).")
       _ = try await client.append([table("t")])
       // The dead one may go.
       try await group.apply([.remove(others[0])])
