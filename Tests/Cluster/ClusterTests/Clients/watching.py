@@ -6,6 +6,7 @@ import pathlib
 import sys
 
 import psycopg
+import pymysql
 from operating import connect, eventually, refused, run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
@@ -53,6 +54,36 @@ for key, db in enumerate((waiter, watcher, watcher)):
 assert value(waiter, "select calls from pg_stat_statements where query like 'select n from observed%'") == 3
 assert value(waiter, "select shard_requests >= calls from pg_stat_statements where query like 'select n from observed%'")
 assert value(waiter, "select count(*) from pg_stat_statements where query like 'create%hidden%'") == 0
+
+# A lock wait during Parse counts for the prepared statement, even if another statement ends first.
+watcher.execute("begin; lock table observed")
+with concurrent.futures.ThreadPoolExecutor() as pool, connect(port) as observer:
+    parsing = pool.submit(waiter.pgconn.prepare, b"late", b"select id as late from observed")
+    eventually("Parse waits", lambda: value(observer, "select pg_blocking_pids(%s)", pids[1]))
+    watcher.execute("select pg_sleep(0.2); commit")
+    parsing.result()
+waiter.execute("select 1")
+waiter.pgconn.exec_prepared(b"late", [])
+assert value(waiter, "select total_exec_time from pg_stat_statements where query like 'select id as late%'") >= 200
+
+# MySQL's CALL and DDL count as wholes, whatever their values and quotes.
+with pymysql.connect(host="127.0.0.1", port=port + 3, user="abc", password="abc", database="public", autocommit=True) as mysql:
+    for sql in (
+        "create table tallied (t text, n int, key (n))",
+        "create procedure tally(v text) insert into tallied values (v, 1)",
+        'call tally("a")',
+        r"call tally('\'b') # why",
+        "call tally(x'63')",
+    ):
+        mysql.cursor().execute(sql)
+tallied = waiter.execute("select query, calls, rows from pg_stat_statements where query ~ 'tally|tallied' order by 1").fetchall()
+assert tallied == [
+    ("call tally(?)", 3, 3),
+    ("create procedure tally(v text) insert into tallied values (?)", 1, 0),
+    ("create table tallied (t text, n int, key (n))", 1, 0),
+], tallied
+assert value(waiter, "select n_tup_ins from pg_stat_user_tables where relname = 'tallied'") == 3
+
 waiter.execute("set log_min_duration_statement = 50; select pg_sleep(0.06), 'slow one'")
 eventually(
     "the slow statement is logged",
