@@ -12,7 +12,6 @@ from pathlib import Path
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 from kunlog_tools.bench.sharded import quick_start
-from kunlog_tools.bench.watch import ROOT
 
 from . import clients, operations, servers
 from .site import Site
@@ -37,7 +36,7 @@ def main() -> int:
     failed = 0
     with ExitStack() as stack:
         scratch = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-applications-", dir="/var/tmp"))
-        port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog, ROOT), scratch, loops=2))[1]
+        port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog), scratch, loops=2))[1]
         for name in arguments.names or APPLICATIONS:
             began = time.monotonic()
             try:

@@ -13,10 +13,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.common import Failure, progress, run
 from kunlog_tools.bench.postgresql import Database
 from kunlog_tools.bench.sharded import mariadb
-from kunlog_tools.bench.watch import ROOT
 
 INSTALLED = Path(ROOT, ".build", "applications")
 USERS = 4

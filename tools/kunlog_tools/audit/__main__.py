@@ -21,10 +21,10 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure, progress
 from kunlog_tools.compat.connection import Lost
-from kunlog_tools.test.builds import ROOT
 from kunlog_tools.test.sql import files_named, label
 
 from . import changes, dumps, schemas, tables
@@ -149,7 +149,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     try:
         with tempfile.TemporaryDirectory(prefix="kunlog-audit-", dir=given.scratch) as directory:
-            check = Check(Site(find_kunlog(given.kunlog, str(ROOT)), directory), given, report)
+            check = Check(Site(find_kunlog(given.kunlog), directory), given, report)
             for number, source in enumerate(sources, 1):
                 progress(f"{time.monotonic() - began:.0f} s: {check.summary()}; {source.name} ({number} of {len(sources)}) …")
                 check.run(source)

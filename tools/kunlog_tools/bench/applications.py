@@ -14,7 +14,6 @@ from .clusters import find_kunlog
 from .common import Failure, progress, run
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .sharded import MariaDBServer, mariadb, quick_start
-from .watch import ROOT
 
 VOCABULARY = 50_000
 QUIET_SECONDS = 20
@@ -103,7 +102,7 @@ def dumps(name: str, loaders: list[Callable[[str], object]], count: int) -> None
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
     peer = scratch_postgresql(newest_postgresql(None), arguments.scratch, ["-c", "shared_buffers=1GB"])
     with scratch as folder, quick_start(program, folder) as (_, port), peer as postgresql:

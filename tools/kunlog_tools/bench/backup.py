@@ -16,7 +16,6 @@ from .clusters import find_kunlog
 from .common import Failure, consecutive_ports, percentile, progress, require_disk, run
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .sharded import quick_start
-from .watch import ROOT
 
 # Four rows fill a page of SQLite. Their text is hexadecimal, so it compresses to half.
 ROW_BYTES, BATCH = 960, 20_000
@@ -116,7 +115,7 @@ def restore(program: str, folder: list[str], totals: str, directory: Path) -> fl
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program, binaries = find_kunlog(arguments.kunlog, ROOT), newest_postgresql(None)
+    program, binaries = find_kunlog(arguments.kunlog), newest_postgresql(None)
     with tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as name:
         require_disk(name)
         directory, folder = Path(name), ["--folder", f"{name}/backups"]

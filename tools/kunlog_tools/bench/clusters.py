@@ -5,9 +5,9 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
-import time
 import uuid
+
+from kunlog_tools import ROOT
 
 from .common import Failure, free_ports, run
 
@@ -216,8 +216,8 @@ def require_etcd():
         raise Failure("etcd is missing: apt-get install etcd-server")
 
 
-def find_kunlog(given, root):
-    path = given or os.path.join(root, ".build", "release", "kunlog")
+def find_kunlog(given):
+    path = given or os.path.join(ROOT, ".build", "release", "kunlog")
     if not os.access(path, os.X_OK):
         raise Failure(
             f"{path} is missing: run tools/build, or name one with --kunlog")

@@ -11,13 +11,14 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
+from kunlog_tools import ROOT
+
 from . import catalog
 from .clusters import find_kunlog
 from .common import Failure, progress, run
 from .postgresql import Database
 from .sharded import Kunlog, quick_start
 from .usage import processes
-from .watch import ROOT
 
 WATCHED_SECONDS = 30
 
@@ -139,7 +140,7 @@ def browse(data: str, tables: list[str]) -> None:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     with (
         tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as name,
         quick_start(program, name) as (data, port),

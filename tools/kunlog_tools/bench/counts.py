@@ -19,6 +19,7 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.streams.site import wait_until
 
 from . import callgrind, usage
@@ -27,7 +28,6 @@ from .common import Failure, progress, run
 from .counts_loads import LOADS, REPEATS, TABLES, Client
 from .postgresql import Database
 from .sharded import quick_start
-from .watch import ROOT
 
 BUDGETS = Path(ROOT, "tools/budgets.toml")
 FAKETIME = "/usr/lib/*/faketime/libfaketime.so.1"
@@ -258,7 +258,7 @@ def benchmark(arguments: argparse.Namespace) -> None:
         kept = arguments.keep or folder
         kept.mkdir(parents=True, exist_ok=True)
         # Valgrind would read the debug information again for each node.
-        run(["objcopy", "--strip-debug", find_kunlog(arguments.kunlog, ROOT), program])
+        run(["objcopy", "--strip-debug", find_kunlog(arguments.kunlog), program])
         with quick_start(program, directory, loops=1) as (data, port):
             site = Site(program, data, port, folder, kept)
             detailed = [name for name in names if name in DETAILED]

@@ -12,6 +12,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from kunlog_tools import ROOT
+
 from .clusters import find_kunlog
 from .common import Failure, check_choices, command_line, machine, machine_text, now, progress, require_disk, run, write_report
 from .libpq import Connection
@@ -19,7 +21,6 @@ from .meta import commit
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .sharded import quick_start
 
-ROOT = Path(__file__).parents[3]
 # Each suite's file, and whether Kunlog partitions its large tables.
 SUITES = {"forum": ("forum", False), "tpch": ("tpch", False), "tpch_partitioned": ("tpch", True)}
 PARTITIONS = 4
@@ -74,7 +75,7 @@ def servers(arguments: argparse.Namespace, directory: str) -> Iterator[list[int]
         return
     with (
         scratch_postgresql(newest_postgresql(None), arguments.scratch) as peer,
-        quick_start(find_kunlog(arguments.kunlog, str(ROOT)), directory) as (_, port),
+        quick_start(find_kunlog(arguments.kunlog), directory) as (_, port),
     ):
         yield [port, peer.port]
 

@@ -13,7 +13,7 @@ from .common import command_line, machine, machine_text, now, percentile, progre
 from .moves import Load
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .sharded import Kunlog, PostgreSQL, quick_start
-from .watch import ROOT, commit
+from .watch import commit
 
 # Statements whose time is compared, in the order in which they run.
 CHANGES = {
@@ -49,7 +49,7 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     binaries = newest_postgresql(None)
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch))

@@ -11,7 +11,7 @@ import urllib.request
 from . import log_report
 from .clusters import KunlogCluster, find_kunlog
 from .common import command_line, free_ports, machine, now, progress, require_disk, run
-from .watch import ROOT, commit
+from .watch import commit
 
 SECTIONS = ("history", "routes")
 TABLE_EVENTS = 3
@@ -50,7 +50,7 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    kunlog = find_kunlog(arguments.kunlog, ROOT)
+    kunlog = find_kunlog(arguments.kunlog)
     with tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as directory:
         file_system = require_disk(directory)
         document = {

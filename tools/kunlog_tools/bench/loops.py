@@ -13,7 +13,6 @@ from .clusters import find_kunlog
 from .common import Failure, progress, run
 from .libpq import Connection
 from .sharded import quick_start
-from .watch import ROOT
 
 QUERY = b"Q" + struct.pack("!i", 13) + b"SELECT 1\0"
 READY = b"Z" + struct.pack("!i", 5) + b"I"
@@ -60,7 +59,7 @@ def load(port: int, connections: int, seconds: int) -> tuple[float, float]:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program, cores = find_kunlog(arguments.kunlog, ROOT), len(os.sched_getaffinity(0))
+    program, cores = find_kunlog(arguments.kunlog), len(os.sched_getaffinity(0))
     rounds: dict[int, list[tuple[float, float]]] = {1: [], cores: []}
     with tempfile.TemporaryDirectory(prefix="kunlog-loops-", dir="/var/tmp") as name, quick_start(program, name) as (data, port):
         for loops in [*rounds] * arguments.rounds:

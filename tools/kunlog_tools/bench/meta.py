@@ -7,11 +7,12 @@ import subprocess
 import sys
 import tempfile
 
+from kunlog_tools import ROOT
+
 from . import endurance, faults, floor, meta_report
 from .clusters import EtcdCluster, KunlogCluster, find_kunlog, require_etcd
 from .common import Failure, command_line, machine, now, progress, require_disk, run
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 LEVELS = (1, 64, 1000)
 SECTIONS = ("throughput", "rate", "batches", "syncs", "failover", "restart", "snapshots", "subscribers", "steady")
 
@@ -54,7 +55,7 @@ def check_arguments(parser, arguments):
 
 def main(arguments):
     require_etcd()
-    kunlog = find_kunlog(arguments.kunlog, ROOT)
+    kunlog = find_kunlog(arguments.kunlog)
     document = {
         "benchmark": "meta", "against": "etcd", "date": now(), "command": command_line(), "machine": machine(),
         "commit": commit(), "value_bytes": arguments.value_bytes, "transport": "gRPC over mutual TLS, both systems",
@@ -89,7 +90,7 @@ def needs(arguments, *sections):
 def commit():
     """What was measured, as far as the tree knows it."""
     try:
-        return run(["git", "-C", ROOT, "rev-parse", "--short", "HEAD"]).strip()
+        return run(["git", "-C", str(ROOT), "rev-parse", "--short", "HEAD"]).strip()
     except (Failure, OSError):
         return "unknown"
 

@@ -16,9 +16,9 @@ from . import catalog, moves_report
 from .clusters import end_with_parent, find_kunlog
 from .common import Failure, check_choices, command_line, machine, now, percentile, progress, require_disk, run
 from .libpq import Connection
-from .sharded import Kunlog, MariaDBServer, quick_start, require_mariadb
 from .postgresql import Database
-from .watch import ROOT, commit
+from .sharded import Kunlog, MariaDBServer, quick_start, require_mariadb
+from .watch import commit
 
 PEERS = ("mysqldump",)
 SECTIONS = ("load", "copy", "shard", "catalog")
@@ -56,7 +56,7 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     if not shutil.which("psql"):
         raise Failure("psql is missing: apt-get install postgresql-client")
     sections, peers = arguments.sections.split(","), list(filter(None, arguments.against.split(",")))

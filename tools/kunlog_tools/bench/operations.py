@@ -16,7 +16,6 @@ from .common import Failure, progress, run
 from .postgresql import Database
 from .sharded import quick_start
 from .usage import processes
-from .watch import ROOT
 
 SETUP = """CREATE TABLE prices (id int PRIMARY KEY, cents int); INSERT INTO prices SELECT g, g FROM generate_series(1, 10000) g;
 CREATE ROLE readers; CREATE USER app PASSWORD 'app' IN ROLE readers;
@@ -85,7 +84,7 @@ def seconds_until_ready(data: str, name: str) -> float:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
     with scratch as name, quick_start(program, name) as (data, port):
         privileges(data, port, arguments.rounds)

@@ -11,12 +11,13 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+from kunlog_tools import ROOT
+
 from . import sql_loads, sql_transactions, usage
 from .clusters import find_kunlog
 from .common import Failure, progress, run
 from .postgresql import Database
 from .sharded import quick_start
-from .watch import ROOT
 
 LIST = Path(ROOT, "tools/hot-functions.txt")
 HEAD = "# Written by `tools/bench order`. The linker puts these functions side by side, and ignores names that no longer exist.\n"
@@ -86,7 +87,7 @@ def ordered(samples: list[Counter[tuple[str, str]]]) -> list[str]:
 def write_list(arguments: argparse.Namespace) -> None:
     if not shutil.which("perf"):
         raise Failure("perf is missing: apt-get install linux-perf")
-    program = str(Path(find_kunlog(arguments.kunlog, ROOT)).resolve())
+    program = str(Path(find_kunlog(arguments.kunlog)).resolve())
     samples = []
     with tempfile.TemporaryDirectory(prefix="kunlog-order-", dir="/var/tmp") as name, quick_start(program, name) as (data, port):
         for title, load in loads(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), arguments, Path(name)):

@@ -11,7 +11,6 @@ from .common import progress, run
 from .postgresql import Database
 from .sharded import quick_start
 from .usage import processor_seconds
-from .watch import ROOT
 
 ROWS = 100_000
 # Each with how often it runs in a round.
@@ -56,7 +55,7 @@ def microseconds(database: Database, data: str, sql: str, count: int, idle: floa
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
     with scratch as name, quick_start(program, name) as (data, port):
         database = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres")

@@ -10,7 +10,6 @@ from .common import Failure, progress, require_disk
 from .postgresql import Database
 from .sharded import START_BALANCE, Kunlog, MySQLProtocol, one_mariadb, quick_start, spider
 from .txn import measure
-from .watch import ROOT
 
 
 def add_arguments(commands):
@@ -29,7 +28,7 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch))
         os.chmod(directory, 0o755)

@@ -16,7 +16,6 @@ from .libpq import Connection
 from .scaling_loads import APPLICATIONS, Rows, Transaction
 from .sharded import quick_start
 from .usage import processes
-from .watch import ROOT
 
 COPIES = ("whole", "split")
 CLIENTS_PER_SHARD = 2
@@ -132,7 +131,7 @@ def print_row(name: str, whole: Usage, split: Usage) -> None:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
     with scratch as name, quick_start(program, name, loops=1) as (data, port):
         experiment = Experiment(program, data, port, arguments.application)

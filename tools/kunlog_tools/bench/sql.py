@@ -104,7 +104,7 @@ def main(arguments: argparse.Namespace) -> None:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch))
         data, port = None, arguments.port or 5401
         if not arguments.port and not arguments.host:
-            program = find_kunlog(arguments.kunlog, Path(__file__).parents[3])
+            program = find_kunlog(arguments.kunlog)
             data, port = stack.enter_context(quick_start(program, directory))
             if "idle" in arguments.loads:
                 document["idle"] = at_rest(data, 2 * arguments.duration)

@@ -19,7 +19,6 @@ from .clusters import find_kunlog
 from .common import Failure, percentile, progress, run
 from .postgresql import Database, newest_postgresql
 from .sharded import MariaDBServer
-from .watch import ROOT
 
 TABLES = [f"t{number}" for number in range(4)]
 TABLE = "CREATE TABLE {} (id int PRIMARY KEY, k int, c varchar(200))"
@@ -202,7 +201,7 @@ def subscriber(site: Site, seconds: int) -> None:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    with Site(find_kunlog(arguments.kunlog, ROOT), 0) as site:
+    with Site(find_kunlog(arguments.kunlog), 0) as site:
         if arguments.only in (None, "subscriber"):
             subscriber(site, arguments.seconds)
         if arguments.only in (None, "catching-up"):

@@ -15,9 +15,9 @@ from . import txn_report
 from .clusters import end_with_parent, find_kunlog
 from .common import Failure, check_choices, command_line, machine, now, percentile, progress, require_disk, run
 from .libpq import Connection
-from .sharded import Kunlog, PostgreSQL, START_BALANCE, quick_start, require_mariadb, spider
 from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .watch import ROOT, commit
+from .sharded import START_BALANCE, Kunlog, PostgreSQL, quick_start, require_mariadb, spider
+from .watch import commit
 
 SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "txn.lua")
 PEERS = ("mariadb-spider", "postgresql")
@@ -65,7 +65,7 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog, ROOT)
+    program = find_kunlog(arguments.kunlog)
     for needed, package in (("sysbench", "sysbench"), ("psql", "postgresql-client")):
         if not shutil.which(needed):
             raise Failure(f"{needed} is missing: apt-get install {package}")

@@ -1,17 +1,17 @@
 """tools/bench watch: subscribers of the metadata log beside watchers of etcd."""
 
 import json
-import os
 import resource
 import statistics
 import subprocess
 import tempfile
 
+from kunlog_tools import ROOT
+
 from . import watch_report
 from .clusters import EtcdCluster, KunlogCluster, find_kunlog, require_etcd
 from .common import command_line, machine, now, progress, require_disk, run
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 SECTIONS = ("load", "connections", "stalled", "idle")
 
 
@@ -47,7 +47,7 @@ def check_arguments(parser, arguments):
 
 def benchmark(arguments):
     require_etcd()
-    kunlog = find_kunlog(arguments.kunlog, ROOT)
+    kunlog = find_kunlog(arguments.kunlog)
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     with tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as directory:

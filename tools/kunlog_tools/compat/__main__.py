@@ -90,7 +90,7 @@ def systems(arguments: argparse.Namespace) -> Iterator[tuple[Connection, Connect
         port = arguments.port
         if port is None:
             root = Path(__file__).parents[3]
-            program = find_kunlog(arguments.kunlog, str(root))
+            program = find_kunlog(arguments.kunlog)
             port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True))[1]
         oracle = stack.enter_context(
             scratch_postgresql(newest_postgresql(None), arguments.scratch, ["-c", "fsync=off"])

@@ -8,15 +8,14 @@ import re
 import subprocess
 import tempfile
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import mysql.connector
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.sharded import MariaDBServer, quick_start, require_mariadb
 
-ROOT = Path(__file__).parents[3]
 TABLES = ROOT / "Tests/SQLTests/Files/mysql/dump.sql"
 # Kunlog's defaults, which differ from MariaDB's in zero dates.
 SQL_MODE = "STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
@@ -58,7 +57,7 @@ def ports(arguments: argparse.Namespace) -> Iterator[tuple[int, int]]:
         mariadb, port = stack.enter_context(scratch_mariadb(arguments.scratch)), arguments.port
         if port is None:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=arguments.scratch))
-            program = find_kunlog(arguments.kunlog, str(ROOT))
+            program = find_kunlog(arguments.kunlog)
             port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True))[1] + 3
         yield mariadb, port
 

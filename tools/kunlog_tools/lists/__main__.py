@@ -11,11 +11,11 @@ from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
 from kunlog_tools.bench.sharded import quick_start
-from kunlog_tools.bench.watch import ROOT
 from kunlog_tools.compat.mysql import scratch_mariadb
 from kunlog_tools.lives.servers import MySQLServer, PostgreSQLServer
 
@@ -76,7 +76,7 @@ def main() -> int:
     results: Results = {}
     with (
         tempfile.TemporaryDirectory(prefix="kunlog-lists-", dir=SCRATCH) as directory,
-        quick_start(find_kunlog(arguments.kunlog, ROOT), directory, loops=1, tolerates_stalls=True) as (_, port)
+        quick_start(find_kunlog(arguments.kunlog), directory, loops=1, tolerates_stalls=True) as (_, port)
     ):
         for server, name, entry in entries(arguments, port):
             results.setdefault((server, name), []).append(entry)

@@ -14,6 +14,7 @@ import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure, progress
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
@@ -34,7 +35,6 @@ from .steps import Step, parse_script, script_text
 from .under_import import ImportedLife
 from .under_subscriber import SubscribedLife
 
-ROOT = Path(__file__).parents[3]
 PROGRESS_SECONDS = 10
 
 
@@ -96,7 +96,7 @@ def servers(given: argparse.Namespace) -> Iterator[tuple[Pair, Cluster | None]]:
         loops = 1 if given.mysql else 2
         if not port:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-lives-", dir=given.scratch))
-            program, fails_over = find_kunlog(given.kunlog, str(ROOT)), given.cut_leaders or "failovers" in given.stages
+            program, fails_over = find_kunlog(given.kunlog), given.cut_leaders or "failovers" in given.stages
             data, port = stack.enter_context(quick_start(program, directory, loops, tolerates_stalls=not fails_over))
             port += 3 if given.mysql else 0
         pair: tuple[Server, Server]
@@ -108,7 +108,7 @@ def servers(given: argparse.Namespace) -> Iterator[tuple[Pair, Cluster | None]]:
             pair = PostgreSQLServer("PostgreSQL", [reference_port]), PostgreSQLServer("Kunlog", ports)
         for server in pair:
             stack.callback(server.close)
-        yield Pair(*pair), Cluster(find_kunlog(given.kunlog, str(ROOT)), data, loops) if data else None
+        yield Pair(*pair), Cluster(find_kunlog(given.kunlog), data, loops) if data else None
 
 
 def chosen_seeds(given: argparse.Namespace) -> Iterator[int]:
@@ -119,7 +119,7 @@ def chosen_seeds(given: argparse.Namespace) -> Iterator[int]:
 def check_replication(given: argparse.Namespace) -> int:
     """Returns the number of findings."""
     flags = "--import" + " --mysql" * given.mysql + f" --mysqld {given.mysqld}" * bool(given.mysqld)
-    with Site(find_kunlog(given.kunlog, str(ROOT)), 0, given.mysqld, loops=1) as site:
+    with Site(find_kunlog(given.kunlog), 0, given.mysqld, loops=1) as site:
         # Started here, so that a failure to start is no finding.
         _ = site.mariadb if given.mysql else site.postgresql
         return replication.check(

@@ -18,12 +18,12 @@ from pathlib import Path
 
 import psycopg
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.common import Failure, progress, run
 from kunlog_tools.streams.site import wait_until
 
 from .containers import Image, expect, run_check
 from .control_plane import NAMESPACE, ControlPlane, Document, install_programs
-from .image import ROOT
 from .kubelet import DOMAIN, ZONE, Kubelet, Pod, in_background
 
 CHART = str(ROOT / "tools/packaging/chart")

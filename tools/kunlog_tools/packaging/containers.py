@@ -14,10 +14,11 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.common import Failure, progress, run
 from kunlog_tools.sessions.machines import OUTER_NETWORK, isolate
 
-from .image import CACHE, ROOT
+from .image import CACHE
 
 # The check's own address on the private network.
 GATEWAY = "10.0.0.1"

@@ -8,9 +8,9 @@ import tempfile
 import time
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.common import Failure, progress, run
 
-ROOT = Path(__file__).resolve().parents[3]
 CONTAINERFILE = ROOT / "tools/packaging/Containerfile"
 CACHE = Path(os.environ.get("KUNLOG_PACKAGE_CACHE", ROOT / ".build/packaging")).resolve()
 SUITE = "bookworm"

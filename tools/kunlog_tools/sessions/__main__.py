@@ -16,6 +16,7 @@ import signal
 import sys
 import tempfile
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.common import consecutive_ports
 
 from .clocks import Clocks
@@ -27,7 +28,6 @@ from .run import Options, Runner
 from .session import Server
 from .workload import KINDS
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 SKIPPED = 77
 
 

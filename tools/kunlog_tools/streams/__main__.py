@@ -7,7 +7,6 @@ import time
 
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
-from kunlog_tools.bench.watch import ROOT
 
 from .checks import CHECKS, NAMED_ONLY
 from .site import Site
@@ -26,7 +25,7 @@ def main() -> int:
     # Ended from outside, it must still end its servers.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     failed = 0
-    with Site(find_kunlog(arguments.kunlog, ROOT), arguments.seconds, arguments.mysqld, tolerates_stalls=True) as site:
+    with Site(find_kunlog(arguments.kunlog), arguments.seconds, arguments.mysqld, tolerates_stalls=True) as site:
         for name in arguments.names or CHECKS:
             began = time.monotonic()
             try:

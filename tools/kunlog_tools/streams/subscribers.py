@@ -8,9 +8,9 @@ import threading
 from functools import partial
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.common import Failure, run
 from kunlog_tools.bench.postgresql import Database, newest_postgresql
-from kunlog_tools.bench.watch import ROOT
 
 from .postgresql_imports import expect_same
 from .site import Site, expect, expect_failure, load, other_database, wait_until

@@ -17,8 +17,10 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from kunlog_tools import ROOT
+
 from . import shares
-from .builds import ROOT, TEST_PROGRAM, TIMEOUT_SECONDS, Outcome, build, run, swift_tests
+from .builds import TEST_PROGRAM, TIMEOUT_SECONDS, Outcome, build, run, swift_tests
 
 # Commands by name. A name is what the user can ask for, followed by a dot and a detail where that has several commands.
 Checks = dict[str, list[str]]

@@ -9,7 +9,8 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+from kunlog_tools import ROOT
+
 TEST_PROGRAM = "kunlogPackageTests.xctest"
 # Only ends a run that hangs.
 TIMEOUT_SECONDS = 1800

@@ -6,9 +6,8 @@ import subprocess
 import sys
 from dataclasses import dataclass
 
+from kunlog_tools import ROOT
 from kunlog_tools.streams.checks import CHECKS
-
-from .builds import ROOT
 
 # Every run has the first checks of streams, and the imports from one of the two servers. The others are long.
 SUBSCRIBERS = ["subscription", "messages", "slots", "moved-rows"]

@@ -15,10 +15,11 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from kunlog_tools import ROOT
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
 from kunlog_tools.compat.mysql import scratch_mariadb
 
-from .builds import ROOT, TIMEOUT_SECONDS, build_tests, changed_targets, run, swift_tests
+from .builds import TIMEOUT_SECONDS, build_tests, changed_targets, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
 LAYOUTS = ["one-shard", "spread", "partitions", "pieces"]
