@@ -99,9 +99,21 @@ package nonisolated struct Kunlog_Storage_V1_BackupRequest: Sendable {
   /// For Keep, once a step is stored: the last record of the metadata log in the backup.
   package var archivedMetadataIndex: UInt64 = 0
 
+  /// With it: whether that step is the base backup. Older programs do not set it.
+  package var isBase: Bool {
+    get {_isBase ?? false}
+    set {_isBase = newValue}
+  }
+  /// Returns true if `isBase` has been explicitly set.
+  package var hasIsBase: Bool {self._isBase != nil}
+  /// Clears the value of `isBase`. Subsequent reads from it will return its default value.
+  package mutating func clearIsBase() {self._isBase = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _isBase: Bool? = nil
 }
 
 package nonisolated struct Kunlog_Storage_V1_KeepResponse: Sendable {
@@ -376,7 +388,7 @@ nonisolated extension Kunlog_Storage_V1_OutcomesResponse: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".BackupRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}backup\0\u{1}after\0\u{3}archived_metadata_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}backup\0\u{1}after\0\u{3}archived_metadata_index\0\u{3}is_base\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -389,12 +401,17 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
       case 3: try { try decoder.decodeSingularInt64Field(value: &self.backup) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.after) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.archivedMetadataIndex) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self._isBase) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if !self.clusterID.isEmpty {
       try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
     }
@@ -410,6 +427,9 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
     if self.archivedMetadataIndex != 0 {
       try visitor.visitSingularUInt64Field(value: self.archivedMetadataIndex, fieldNumber: 5)
     }
+    try { if let v = self._isBase {
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 6)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -419,6 +439,7 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
     if lhs.backup != rhs.backup {return false}
     if lhs.after != rhs.after {return false}
     if lhs.archivedMetadataIndex != rhs.archivedMetadataIndex {return false}
+    if lhs._isBase != rhs._isBase {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
