@@ -30,11 +30,11 @@ extension MySQLBackend: ProgramHost {
     let outer = exchange(&outParameters, with: [])
     defer { outParameters = outer }
     try await session.state.countingAsOne(text) { () throws(SQLError) in
-    try await interpret {
-      try $0.run(mode: mode) { mode throws(SQLError) in
-        try MySQLParser.parse(block: text, mode: mode, arguments: arguments, receivers: receivers)
+      try await interpret {
+        try $0.run(mode: mode) { mode throws(SQLError) in
+          try MySQLParser.parse(block: text, mode: mode, arguments: arguments, receivers: receivers)
+        }
       }
-    }
     }
     if !outParameters.isEmpty { client?.send(outParameters: outParameters, self) }
     kind = .other

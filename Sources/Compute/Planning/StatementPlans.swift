@@ -92,7 +92,8 @@ package final class StatementPlans {
       return command
     } catch {
       if let waitStart {
-        session.countFailure(of: PreparedCommand(text: text, tree: tree), milliseconds: Double(Loop.now - waitStart) / 1e6)
+        session.countFailure(
+          of: PreparedCommand(text: text, tree: tree), milliseconds: Double(Loop.now - waitStart) / 1e6)
       }
       throw error
     }
@@ -120,7 +121,8 @@ package final class StatementPlans {
           .queryPlan(isJSON: options.contains { $0.name == "format" && $0.value == .string("json") })
         ])
     case .cursor(.declare(let declaration)):
-      let analyzed = try await plan(.select(declaration.query), text: text, declaredTypes: declaredTypes, onWait: onWait)
+      let analyzed = try await plan(
+        .select(declaration.query), text: text, declaredTypes: declaredTypes, onWait: onWait)
       return PreparedCommand(
         text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: analyzed.parameterTypes)
     case .cursor(.fetch(let name, _, isMove: false)):
@@ -198,7 +200,9 @@ package final class StatementPlans {
   /// Plans SELECT, INSERT, UPDATE or DELETE against the current image, once nobody has locked its tables against it.
   ///
   /// - Parameter onWait: called before each wait that is not part of a running statement.
-  package func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], of own: InternalStatement? = nil, onWait: () -> Void = {})
+  package func plan(
+    _ tree: Statement, text: String, declaredTypes: [UInt32], of own: InternalStatement? = nil, onWait: () -> Void = {}
+  )
     async throws(SQLError)
     -> AnalyzedStatement
   {

@@ -175,7 +175,9 @@ package final class StatementTallies {
     query.hasSuffix(";") ? String(Substring(query.utf8.dropLast())) : query
   }
 
-  package func tally(_ query: String, user: String, database: String, shape: (String) -> String, table: () -> ObjectID?) -> Tally {
+  package func tally(_ query: String, user: String, database: String, shape: (String) -> String, table: () -> ObjectID?)
+    -> Tally
+  {
     let query = Self.trimmed(query)
     let isLong = query.utf8.count > Self.shownLength
     let key = [isLong ? String(ExactText(query).hashValue) : query, user, database].map(ExactText.init)

@@ -89,7 +89,6 @@ def systems(arguments: argparse.Namespace) -> Iterator[tuple[Connection, Connect
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-"))
         port = arguments.port
         if port is None:
-            root = Path(__file__).parents[3]
             program = find_kunlog(arguments.kunlog)
             port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True))[1]
         oracle = stack.enter_context(
