@@ -437,7 +437,7 @@ extension AlterTableAction {
   /// Whether `TableAlteration.undoing` takes it back completely.
   fileprivate var onlyAdds: Bool {
     switch self {
-    case .addColumn, .setNotNull(_, true), .withoutEffect: true
+    case .addColumn, .setNotNull(_, true), .withoutEffect, .clusterOn: true
     case .addConstraint(let constraint): constraint.indexName == nil
     default: false
     }

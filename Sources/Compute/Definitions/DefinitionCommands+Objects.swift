@@ -134,7 +134,14 @@ extension DefinitionCommands {
     let planner = session.state.planner()
     try session.catalog.checkAccess(
       planner.checking.analyze(.select(statement.query), text: text, parameterTypes: []).dependencies)
-    let view = try planner.view(statement.query, columnNames: statement.columnNames, text: text)
+    var view = try planner.view(statement.query, columnNames: statement.columnNames, text: text)
+    // Views of older versions have the base types of domains, and keep them.
+    if case .view(let old)? = session.image.relation(named: statement.name.name, in: schema.id) {
+      for (place, column) in zip(view.columns.indices, old.columns) {
+        let type = view.columns[place].type
+        if type.oid != column.type.oid, [type.withoutDomain.oid, type.plain.oid].contains(column.type.oid) { view.columns[place].type = column.type }
+      }
+    }
     let draft = ViewDraft(
       schemaID: schema.id, name: statement.name.name, ownerID: session.roleID,
       query: try session.state.alterationPlanner(session.image).qualified(statement.queryText),

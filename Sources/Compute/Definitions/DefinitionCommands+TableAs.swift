@@ -44,7 +44,7 @@ extension DefinitionCommands {
     try apply(
       statement.options.filter { statement.viewQuery == nil || $0.name != ContinuousPlan.option }, to: &draft,
       isPartition: false, text: text)
-    draft.columns = try columns(of: query.columns ?? [], names: statement.columnNames)
+    draft.columns = try session.state.planner().columnDrafts(for: select, query, names: statement.columnNames)
     let creation = try creation(of: draft, statement, select, text: text)
     let events = try await appendTried(
       [creation] + marking(isUnlogged: statement.isUnlogged && statement.viewQuery == nil), relation: name)
@@ -55,7 +55,7 @@ extension DefinitionCommands {
       var source = select
       let with = Statement.select(select).writesInWith ? source.with.take() : nil
       var insert = InsertStatement(table: RelationName(schema: schema.name, name: name), source: .query(source))
-      insert.with = with
+      (insert.with, insert.fillsNewTable) = (with, true)
       session.admission.filledView = id
       defer { session.admission.filledView = nil }
       let rows = try await fill(insert, query, parameters, scope)
@@ -68,27 +68,6 @@ extension DefinitionCommands {
         ? .materializedView(.drop([id], isCascade: false)) : .dropTables([id], isCascade: false)
       throw await session.catalogWriter.undo(with: [drop], after: error)
     }
-  }
-
-  private func columns(of columns: [ResultColumn], names: [String]) throws(SQLError) -> [ColumnDraft] {
-    guard names.count <= columns.count else { throw SQLError(.syntaxError, "too many column names were specified") }
-    guard !columns.isEmpty else {
-      throw SQLError(.featureNotSupported, "tables without columns are not supported")
-    }
-    var drafts: [ColumnDraft] = []
-    for (place, column) in columns.enumerated() {
-      let name = place < names.count ? names[place] : column.name
-      let type = column.type.oid == SQLType.unknown.oid ? .text : column.type
-      guard type.isStorable else {
-        throw SQLError(
-          .featureNotSupported, "columns of type \(type.displayName) are not supported", column: name)
-      }
-      guard !drafts.contains(where: { $0.name == name }) else {
-        throw SQLError(.duplicateColumn, "column \"\(name)\" specified more than once").about(name)
-      }
-      drafts.append(ColumnDraft(name: name, type: type))
-    }
-    return drafts
   }
 
   func fill(
@@ -209,6 +188,31 @@ extension DefinitionCommands {
           Comment(objectID: id, subject: .column(table.attributeNumber(ofColumn: number)), text: comment)))
     }
     if !commands.isEmpty { try await session.append(commands) }
+  }
+}
+
+extension Planner {
+  /// The columns of a new table for a query's rows.
+  fileprivate func columnDrafts(for select: SelectStatement, _ query: PreparedCommand, names: [String]) throws(SQLError) -> [ColumnDraft] {
+    let columns = try image.types.isEmpty ? query.analyzed?.columns ?? [] : markingDomains.analyze(.select(select), text: query.text, parameterTypes: query.parameterTypes).columns
+    guard names.count <= columns.count else { throw SQLError(.syntaxError, "too many column names were specified") }
+    guard !columns.isEmpty else {
+      throw SQLError(.featureNotSupported, "tables without columns are not supported")
+    }
+    var drafts: [ColumnDraft] = []
+    for (place, column) in columns.enumerated() {
+      let name = place < names.count ? names[place] : column.name
+      let type = column.type.oid == SQLType.unknown.oid ? .text : column.declared ?? column.type
+      guard type.isStorable else {
+        throw SQLError(
+          .featureNotSupported, "columns of type \(type.displayName) are not supported", column: name)
+      }
+      guard !drafts.contains(where: { $0.name == name }) else {
+        throw SQLError(.duplicateColumn, "column \"\(name)\" specified more than once").about(name)
+      }
+      drafts.append(ColumnDraft(name: name, type: type))
+    }
+    return drafts
   }
 }
 

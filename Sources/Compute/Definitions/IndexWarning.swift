@@ -36,3 +36,9 @@ enum IndexWarning {
       detail: "Indexes sort texts by code point. Searches with = can use the index.")
   }
 }
+
+extension SQLNotice {
+  static var unclustered: SQLNotice {
+    .warning(.featureNotSupported, "CLUSTER has no effect: the rows keep their order, and the index is not marked as clustered")
+  }
+}

@@ -86,6 +86,7 @@ extension TableAlteration {
     case .replicaIdentity(let letter, let index): try setReplicaIdentity(letter, index: index)
     // `InheritanceCommands` takes those.
     case .setLogged(let isLogged): try setLogged(isLogged)
+    case .clusterOn: notices.append(.unclustered)
     case .withoutEffect, .inherit: break
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported")
     }

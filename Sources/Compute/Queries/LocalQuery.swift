@@ -238,7 +238,7 @@ struct LocalQuery {
       pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
     } else {
       // A large catalog takes a while, so this runs on the statement's thread.
-      let catalog = session.catalogView
+      let catalog = session.catalogView.with(allDatabases: session.services.metadata.image)
       (pieces, few) = try await run.compute {
         let restricted = catalog.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }
         let rows = restricted.rows(of: relation, columns: columns, memo: memo)

@@ -112,11 +112,11 @@ extension TreeBuilder {
       return .alterConstraint(
         constraint.string("conname"), isDeferrable: constraint.flag("deferrable"),
         isInitiallyDeferred: constraint.flag("initdeferred"))
+    case "AT_ClusterOn": return .clusterOn
     case "AT_SetLogged": return .setLogged(true)
     case "AT_SetUnLogged": return .setLogged(false)
     case "AT_DropOids", "AT_SetStatistics", "AT_SetStorage", "AT_SetCompression",
-      "AT_SetOptions", "AT_ResetOptions", "AT_ClusterOn",
-      "AT_DropCluster":
+      "AT_SetOptions", "AT_ResetOptions", "AT_DropCluster":
       return .withoutEffect
     case "AT_ReplicaIdentity":
       guard let identity = definition?["ReplicaIdentityStmt"] else { break }

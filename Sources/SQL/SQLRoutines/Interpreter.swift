@@ -49,13 +49,15 @@ package final class Interpreter {
 
   /// SQLite's `pg_routine`.
   ///
-  /// - Parameter types: a record of the result and the arguments.
+  /// - Parameter types: a record of the result and the arguments. A field's name is empty, or the oid of its domain.
   package func call(
     _ id: ObjectID, asSet: Bool, types: SQLType, collation: TextCollation?, _ arguments: ArraySlice<StoredValue>
   ) throws(SQLError)
     -> StoredValue
   {
-    let (routine, types) = (try routine(id), types.composite?.attributes.map(\.type) ?? [.void])
+    let routine = try routine(id)
+    let types: [SQLType] = types.composite?.attributes.map { field in
+      UInt32(field.name).map { planner.image.described(SQLType(oid: $0)) } ?? field.type } ?? [.void]
     let function = routine.function
     guard function.result != .trigger else {
       throw SQLError(.featureNotSupported, "trigger functions can only be called as triggers")

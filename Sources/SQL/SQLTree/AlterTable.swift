@@ -44,6 +44,7 @@ package enum AlterTableAction: Sendable, Hashable {
   case attachIndex(RelationName)
   /// What concerns PostgreSQL's storage or planner only.
   case withoutEffect
+  case clusterOn
   /// SET LOGGED and SET UNLOGGED.
   case setLogged(Bool)
   /// As `pg_class.relreplident`, with the name of the index for `i`.

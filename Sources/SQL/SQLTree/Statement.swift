@@ -120,6 +120,8 @@ package struct InsertStatement: Sendable, Hashable {
   package var mysql: MySQLMode?
   /// REPLACE: the row takes the place of those with the same keys.
   package var replaces = false
+  /// CREATE TABLE AS: the table has got its types from the source.
+  package var fillsNewTable = false
   package var returning: [SelectTarget] = []
   package init(table: RelationName, alias: String? = nil, columns: [AssignmentTarget] = [], source: Source) {
     self.table = table

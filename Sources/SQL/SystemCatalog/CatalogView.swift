@@ -18,6 +18,8 @@ package struct CatalogView: Sendable {
   package var temporarySchema: ObjectID?
   /// Since 2000-01-01 UTC.
   package var nodeStartMicroseconds: Int64 = 0
+  /// The image before it was limited to the session's database.
+  private var wholeImage: Image?
   package init(image: Image, session: SessionInfo, parse: @escaping Planner.Parse) {
     names = SessionNames(image: image, session: session)
     self.parse = parse
@@ -26,6 +28,21 @@ package struct CatalogView: Sendable {
   package var image: Image { names.image }
   package var session: SessionInfo { names.session }
   var planner: Planner { Planner(image: image, session: session, parse: parse) }
+
+  /// The same for the catalogs that all databases share.
+  package func with(allDatabases image: Image) -> CatalogView {
+    var view = self
+    view.wholeImage = image
+    return view
+  }
+
+  /// What a session of that database would list.
+  func seen(from database: DatabaseDefinition) -> CatalogView {
+    guard database.name != session.database else { return self }
+    var other = session
+    other.database = database.name
+    return CatalogView(image: (wholeImage ?? image).seen(from: database.id, temporarySchema: nil), session: other, parse: parse)
+  }
 
   // Objects of other databases are in schemas that the session does not see.
   var tables: [TableDefinition] {

@@ -74,7 +74,7 @@ import Testing
     #expect(
       statement.actions[5..<10] == [
         .dropConstraint("m", ifExists: true, isCascade: false), .addIdentity("c", isAlways: true, options: []),
-        .setIdentity("c", isAlways: false, options: []), .validateConstraint("v"), .withoutEffect,
+        .setIdentity("c", isAlways: false, options: []), .validateConstraint("v"), .clusterOn,
       ])
     guard case .inherit(let parent, true) = statement.actions[10] else { throw SQLError(.internalError, "no INHERIT") }
     #expect(parent.name == "q")

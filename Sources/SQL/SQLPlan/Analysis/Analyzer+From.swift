@@ -349,7 +349,7 @@ extension Analyzer {
       let routine = try expressions.routine(call, scope)
     {
       return routine.function.returnsSet
-        ? setFunction(.elements(routine.expression(asSet: true)), of: routine.result.withoutDomain) : nil
+        ? setFunction(.elements(routine.expression(asSet: true)), of: routine.result) : nil
     }
     if let records = try recordFunction(call, scope) { return records }
     guard call.name.count == 1 || call.name[0] == "pg_catalog", !call.isStar, call.over == nil else { return nil }
@@ -390,7 +390,7 @@ extension Analyzer {
   /// A function with rows of this type. Any column in its arguments makes it lateral: SQLite then needs a form that may
   /// refer to its neighbours.
   func setFunction(_ kind: RangeTable.SetFunction.Kind, of type: SQLType) -> RangeTable.SetFunction {
-    var function = RangeTable.SetFunction(kind: kind, type: type, isLateral: false)
+    var function = RangeTable.SetFunction(kind: kind, type: type.withoutDomain, declared: type, isLateral: false)
     function.isLateral = function.arguments.contains { !QueryWalker.outerRelations(of: $0, rangeTable).isEmpty }
     return function
   }

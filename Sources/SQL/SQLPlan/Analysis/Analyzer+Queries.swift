@@ -91,7 +91,7 @@ extension Analyzer {
         throw unsupported("a statement that changes rows in WITH", at: table.location)
       }
       if with.isRecursive, select.references(to: table.name) > 0 {
-        all.append(try recursiveTable(table, select, scope))
+        all.append(domains.noting(try recursiveTable(table, select, scope)))
         continue
       }
       guard table.tracking.isEmpty else {

@@ -55,6 +55,8 @@ struct RangeTable {
     }
     var kind: Kind
     var type: SQLType
+    /// The type with its domain.
+    var declared: SQLType
     /// Whether its arguments refer to other entries of the same FROM.
     var isLateral: Bool
 

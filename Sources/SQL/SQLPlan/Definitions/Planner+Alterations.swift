@@ -108,7 +108,7 @@ extension Planner {
   /// What a view's query gives and reads; nil if it cannot be analysed. A new column that takes the place of another one
   /// in the query, or joins by its name, changes what it reads.
   package func meaning(ofQuery query: String) -> QueryMeaning? {
-    let analyzer = Analyzer(planner: forStoredText.checking, text: query)
+    let analyzer = Analyzer(planner: forStoredText.checking.markingDomains, text: query)
     guard case .select(let select)? = try? parse(query).first?.statement,
       let columns = try? viewColumns(select, names: [], analyzer)
     else { return nil }

@@ -157,7 +157,7 @@ extension Planner {
   package func view(
     _ select: SelectStatement, columnNames: [String], text: String
   ) throws(SQLError) -> (columns: [ViewDefinition.Column], dependencies: [ObjectID]) {
-    let analyzer = Analyzer(planner: checking, text: text)
+    let analyzer = Analyzer(planner: checking.markingDomains, text: text)
     let columns = try viewColumns(select, names: columnNames, analyzer)
     let tables = analyzer.dependencies.tables.keys.filter { !isPartitionOf($0, analyzer.dependencies) }
     let all = Set(tables).union(analyzer.dependencies.views.keys).union(analyzer.dependencies.sequences)
@@ -182,7 +182,8 @@ extension Planner {
       guard !columns.contains(where: { $0.name == name }) else {
         throw analyzer.failure(.duplicateColumn, "column \"\(name)\" specified more than once").about(name)
       }
-      columns.append(ViewDefinition.Column(name: name, type: column.type))
+      let type = select.mysql == nil ? analyzer.domains.type(at: index, of: query) : column.type
+      columns.append(ViewDefinition.Column(name: name, type: type))
     }
     _ = try QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query).plan()
     return columns

@@ -305,9 +305,7 @@ struct InsertPlanner {
     let locations = targetLocations(select)
     if case .select(var body) = query.body, body.distinct == .no {
       for (index, column) in targets.enumerated() {
-        body.targets[index] = try analyzer.writes.assigned(
-          body.targets[index], to: given[index], of: table, at: locations[index]
-        ).warningOfFits
+        body.targets[index] = try selected(body.targets[index], for: given[index], at: locations[index])
         query.columns[index].type = column.type
       }
       if analyzer.isStepwise, !body.isGrouped, !body.hasWindows, query.orderBy.isEmpty {
@@ -352,6 +350,15 @@ struct InsertPlanner {
     return locations + Array(repeating: locations.first ?? -1, count: max(0, table.columns.count - locations.count))
   }
 
+  /// A query's value for a column. If the column has its domain from the query, it takes even the NULL of an outer join.
+  private func selected(_ value: TypedExpression, for index: Int, at location: SourceLocation) throws(SQLError) -> TypedExpression {
+    if case let type = table.columns[index].type, type.hasDomain,
+      statement.fillsNewTable || analyzer.planner.image.materializedViews[table.id] != nil {
+      return try analyzer.typing.coerce(value, to: value.type.hasDomain ? value.type : type.plain, .implicit)
+    }
+    return try analyzer.writes.assigned(value, to: index, of: table, at: location).warningOfFits
+  }
+
   private func wrap(
     _ query: Query, _ targets: [ColumnDefinition], _ locations: [SourceLocation]
   ) throws(SQLError) -> Query {
@@ -362,8 +369,7 @@ struct InsertPlanner {
     var values: [TypedExpression] = []
     for index in targets.indices {
       let source = TypedExpression.column(relation: id, index: index, query.columns[index].type)
-      values.append(
-        try analyzer.writes.assigned(source, to: given[index], of: table, at: locations[index]).warningOfFits)
+      values.append(try selected(source, for: given[index], at: locations[index]))
     }
     var outer = Query(
       body: .select(Select(targets: values, from: [.relation(id)])),

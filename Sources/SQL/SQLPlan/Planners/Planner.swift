@@ -23,6 +23,8 @@ package struct Planner: Sendable {
   var budget: LoopBudget?
   /// See `checking`.
   var onlyChecks = false
+  /// See `markingDomains`.
+  var marksDomains = false
   /// See `forStoredText`.
   var readsStoredText = false
   /// Set only for `StoredBody`.
@@ -58,6 +60,9 @@ package struct Planner: Sendable {
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
     let analyzed = try analyzeOnce(statement, text: text, parameterTypes: parameterTypes)
+    if analyzed.dependencies.needsDomains {
+      return try markingDomains.analyze(statement, text: text, parameterTypes: parameterTypes)
+    }
     guard session.variables == nil, analyzed.parameterTypes.contains(where: \.keepsBlanks) else { return analyzed }
     // A parameter's first use may have counted on a value without trailing blanks: see `TrailingBlanks.noteUse`.
     let types = analyzed.parameterTypes.enumerated().map {
@@ -190,7 +195,7 @@ package struct Planner: Sendable {
         plan = .query(try locks.plan(query.withColumn, locking: select.locking))
       }
       isVolatile = query.isVolatile(analyzer.rangeTable)
-      columns = analyzer.typing.describedColumns(of: query)
+      columns = analyzer.domains.declaring(analyzer.typing.describedColumns(of: query)) { analyzer.domains.type(at: $0, of: query) }
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
@@ -226,7 +231,7 @@ package struct Planner: Sendable {
       command: command, parameterTypes: analyzer.parameterTypes,
       columns: columns.map {
         var column = OutputColumn(name: $0.name, type: $0.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
-        column.mysqlType = $0.mysqlType
+        (column.mysqlType, column.declared) = ($0.mysqlType, $0.declared)
         return column
       },
       plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image),

@@ -81,6 +81,8 @@ package struct OutputColumn: Sendable, Hashable {
   package var columnNumber: Int
   /// An encoded `MySQLType`, for a computed column whose `type` does not say everything.
   package var mysqlType: String?
+  /// The type with its domain; nil unless the planner is `markingDomains`.
+  package var declared: SQLType?
   package init(name: String, type: SQLType, tableOID: UInt32 = 0, columnNumber: Int = 0) {
     self.name = name
     self.type = type

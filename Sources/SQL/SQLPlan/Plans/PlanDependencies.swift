@@ -66,6 +66,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var readsSettings = false
   /// Whether it calls `statement_timestamp`, which the runs of a batch would share.
   var readsStatementTime = false
+  /// See `ValueDomains.request`.
+  var needsDomains = false
   /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
   /// The schemas of those that the statement names itself.
@@ -100,6 +102,7 @@ package struct PlanDependencies: Sendable, Hashable {
       self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
     }
     modes.formUnion(other.modes)
+    needsDomains = needsDomains || other.needsDomains
     mysqlSettings = mysqlSettings ?? other.mysqlSettings
     merge(\.tables)
     merge(\.tableIndexes)

@@ -27,7 +27,7 @@ extension Planner {
   ///
   /// - Parameter target: the type that it is converted to, by way of its text if there is no cast.
   package func expression(_ tree: Statement, as target: SQLType?) throws(SQLError) -> RoutineExpression? {
-    let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
+    let (analyzer, scope) = (Analyzer(planner: markingDomains, text: nil), Scope(parent: nil))
     (analyzer.mysql, analyzer.isTransient) = (tree.mysqlMode, runsTransientText)
     analyzer.isProgramExpression = true
     if case .select(let select) = tree { ExpressionConditions(analyzer: analyzer).begin(select) }

@@ -32,11 +32,11 @@ enum AccessList {
   }
 
   /// The rows of `aclexplode` for one item: grantor, grantee (0 for everybody), privilege, whether it may be granted.
-  static func rows(_ item: String, _ view: CatalogView) -> [[String?]] {
+  static func rows(_ item: String, _ view: CatalogView) throws(SQLError) -> [[String?]] {
     let halves = item.split(separator: "/", maxSplits: 1)
     let sides = halves[0].split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     guard halves.count == 2, sides.count == 2 else { return [] }
-    let (grantor, grantee) = (role(halves[1], view), role(sides[0], view))
+    let (grantor, grantee) = try (role(halves[1], view), role(sides[0], view))
     let letters = Array(sides[1])
     return names.compactMap { letter, name in
       guard let place = letters.firstIndex(of: letter) else { return nil }
@@ -45,8 +45,10 @@ enum AccessList {
     }
   }
 
-  private static func role(_ name: Substring, _ view: CatalogView) -> UInt32 {
+  private static func role(_ name: Substring, _ view: CatalogView) throws(SQLError) -> UInt32 {
     guard !name.isEmpty, let plain = try? RelationNames.parts(String(name)).last else { return 0 }
-    return view.image.role(named: plain)?.id.rawValue ?? UInt32(name) ?? 0
+    if let oid = view.image.role(named: plain)?.id.rawValue ?? UInt32(name) { return oid }
+    guard plain == view.names.roleName(CatalogOID.bootstrapOwner) else { throw SQLError.missingRole(plain) }
+    return CatalogOID.bootstrapOwner
   }
 }

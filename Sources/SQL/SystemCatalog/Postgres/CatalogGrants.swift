@@ -7,6 +7,10 @@ struct CatalogGrants: CatalogPart {
   let objects: CatalogView
   init(_ objects: CatalogView) { self.objects = objects }
 
+  /// The oids of `pg_publication` and `pg_default_acl`.
+  private static let publicationCatalog: UInt32 = 6104
+  private static let defaultsCatalog: UInt32 = 826
+
   /// `relacl` and its kin; NULL if the object has the privileges that it starts with.
   func accessList(_ id: ObjectID, _ scope: PrivilegeScope = .object) -> StoredValue {
     let grants = image.grants[id] ?? []
@@ -61,19 +65,22 @@ struct CatalogGrants: CatalogPart {
 
   /// `pg_shdepend`: the roles that own an object (`o`), are in its privileges (`a`), or are named by a policy (`r`).
   func dependenciesOnRoles() -> [CatalogRow] {
+    image.databases.values.sorted { $0.id < $1.id }.flatMap { CatalogGrants(objects.seen(from: $0)).dependenciesOnRoles(in: $0.id) }
+  }
+
+  private func dependenciesOnRoles(in database: ObjectID) -> [CatalogRow] {
     var rows: [CatalogRow] = []
-    func add(_ id: ObjectID, of parent: ObjectID? = nil, column: Int = 0, _ roles: [ObjectID?], _ kind: String) {
-      let database = image.databases[id] == nil ? image.containers(of: parent ?? id).last?.rawValue : nil
+    func add(_ id: ObjectID, in catalog: UInt32? = nil, column: Int = 0, _ roles: [ObjectID?], _ kind: String) {
       rows += Set(roles.compactMap(\.self)).filter { $0 >= .firstUser }.sorted().map {
         [
-          "dbid": .oid(database ?? 0), "classid": .oid(objects.catalog(of: id)), "objid": .oid(id.rawValue),
+          "dbid": .oid(id == database && catalog == nil ? 0 : database.rawValue), "classid": .oid(catalog ?? objects.catalog(of: id)), "objid": .oid(id.rawValue),
           "objsubid": .number(column), "refclassid": .oid(CatalogOID.roleCatalog), "refobjid": .oid($0.rawValue),
           "deptype": .text(kind),
         ]
       }
     }
     let owned: [[ObjectID]] = [
-      image.databases.keys.sorted(), names.schemas.map(\.id), objects.tables.map(\.id), objects.views.map(\.id),
+      [database], names.schemas.map(\.id), objects.tables.map(\.id), objects.views.map(\.id),
       objects.sequences.map(\.id), objects.definedTypes.map(\.id), objects.functions.map(\.id),
     ]
     for id in owned.joined() {
@@ -89,7 +96,16 @@ struct CatalogGrants: CatalogPart {
           id, column: table.attributeNumber(ofColumn: number), others(image.scope(ofColumn: column.name, of: id)), "a")
       }
     }
-    for part in objects.attachments { add(part.id, of: part.parentID, part.policy?.roles ?? [], "r") }
+    for part in objects.attachments {
+      add(part.id, part.policy?.roles ?? [], "r")
+      add(part.id, [part.statisticsObject?.ownerID], "o")
+    }
+    for part in objects.publications.all where part.publication != nil { add(part.id, in: Self.publicationCatalog, [part.dependencies.first], "o") }
+    for id in image.extensions.keys.sorted() { add(id, [image.extensions[id]?.ownerID], "o") }
+    for list in defaultLists {
+      add(list.id, in: Self.defaultsCatalog, [list.creator], "o")
+      add(list.id, in: Self.defaultsCatalog, list.grants.map(\.grantee).filter { $0 != list.creator }, "a")
+    }
     return rows
   }
 
@@ -104,20 +120,29 @@ struct CatalogGrants: CatalogPart {
 
   func defaultPrivileges() -> [CatalogRow] {
     let letters: [PrivilegeTarget: String] = [.table: "r", .sequence: "S", .function: "f", .type: "T", .schema: "n"]
-    var rows: [CatalogRow] = []
+    return defaultLists.map {
+      [
+        "oid": .oid($0.id.rawValue), "defaclrole": .oid($0.creator.rawValue), "defaclnamespace": .oid($0.schema?.rawValue ?? 0),
+        "defaclobjtype": .text(letters[$0.kind] ?? ""), "defaclacl": text($0.grants),
+      ]
+    }
+  }
+
+  /// What ALTER DEFAULT PRIVILEGES has set for one role's new objects of one kind.
+  private typealias DefaultList = (id: ObjectID, creator: ObjectID, schema: ObjectID?, kind: PrivilegeTarget, grants: [PrivilegeGrant])
+
+  private var defaultLists: [DefaultList] {
+    var lists: [DefaultList] = []
     for id in image.databases.values.filter({ $0.name == session.database }).map(\.id) + names.schemas.map(\.id) {
       let scopes = (image.grants[id] ?? []).map { grant -> PrivilegeScope in
         if case .withheld(let kind, let creator) = grant.scope { .new(kind, of: creator) } else { grant.scope }
       }
       for scope in Set(scopes).sorted() {
         guard case .new(let kind, let creator) = scope else { continue }
-        rows.append([
-          "oid": .number(Int(ObjectID.firstUser.rawValue) + rows.count), "defaclrole": .oid(creator.rawValue),
-          "defaclnamespace": .oid(image.schemas[id]?.id.rawValue ?? 0),
-          "defaclobjtype": .text(letters[kind] ?? ""), "defaclacl": text(entries(id, scope)),
-        ])
+        let oid = ObjectID(rawValue: ObjectID.firstUser.rawValue + UInt32(lists.count))
+        lists.append((oid, creator, image.schemas[id]?.id, kind, entries(id, scope)))
       }
     }
-    return rows
+    return lists
   }
 }

@@ -69,9 +69,6 @@ SELECT 'array_in'::regproc, 'array_in(cstring,oid,integer)'::regprocedure, 'int4
 --> array_in | array_in(cstring,oid,integer) | 42
 SELECT grantee, privilege_type, is_grantable FROM aclexplode('{=U/postgres}'::aclitem[]);
 --> ERROR 42704: role "postgres" does not exist
--- differs: roles of PostgreSQL's own that nobody made are known by number only
---< [grantee oid | privilege_type text | is_grantable bool]
---< 0 | USAGE | f
 SELECT option_name, option_value FROM pg_options_to_table('{fillfactor=70,user_catalog_table=true}');
 --> [option_name text | option_value text]
 --> fillfactor | 70

@@ -83,15 +83,15 @@ extension ExpressionAnalyzer {
     if fitting.isEmpty || !isExact(fitting, types), arguments.count == 1,
       let target = SQLType.named(name), name != "char", canCastByName(arguments[0].type, target)
     {
-      return try typing.coerce(arguments[0], to: target, .explicit, at: call.location)
+      return domains.declaring(try typing.coerce(arguments[0], to: target, .explicit, at: call.location), as: target)
     }
     switch typing.choose(fitting, types) {
     case .one(let candidate):
       if name == "pg_typeof", arguments[0].type.oid == SQLType.unknown.oid, case .constant = arguments[0] {
         return .constant(.integer(Int64(SQLType.unknown.oid)), .regtype)
       }
-      if name == "pg_typeof", let relation = arguments[0].type.composite?.relationOID {
-        return typing.call(name, arguments, .regtype, .inline("pg_typeof(\(relation), $1)"))
+      if name == "pg_typeof", let oid = try domains.shownOID(of: arguments[0], at: call.location) {
+        return typing.call(name, arguments, .regtype, .inline("pg_typeof(\(oid), $1)"))
       }
       for index in arguments.indices where typing.isAnyType(candidate.types[index]) {
         arguments[index] = try typing.resolveUnknown(arguments[index])

@@ -162,6 +162,8 @@ struct Query: Hashable {
     var columnNumber: Int = 0
     /// See `OutputColumn.mysqlType`.
     var mysqlType: String?
+    /// See `OutputColumn.declared`.
+    var declared: SQLType?
     /// See `Literals.isUntypedNull`.
     var isUntypedNull = false
   }

@@ -124,6 +124,7 @@ struct WriteAnalyzer: AnalyzerPart {
       typed[index] = try typing.resolveUnknown(typed[index])
       columns[index].type = typed[index].type
     }
+    columns = domains.declaring(columns) { domains.type(of: typed[$0]) }
     return (typed, typing.described(columns) { typing.declaredType(of: typed[$0]) })
   }
 
