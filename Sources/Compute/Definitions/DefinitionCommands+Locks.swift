@@ -69,7 +69,8 @@ extension DefinitionCommands {
 
   private static func mode(of action: AlterTableAction) -> TableLock.Mode {
     switch action {
-    case .attachPartition, .attachIndex, .withoutEffect, .clusterOn, .unsupported, .validateConstraint: return .shareUpdateExclusive
+    case .attachPartition, .attachIndex, .withoutEffect, .clusterOn, .unsupported, .validateConstraint:
+      return .shareUpdateExclusive
     case .addConstraint(let constraint):
       if case .foreignKey = constraint.kind { return .shareRowExclusive }
       return .accessExclusive

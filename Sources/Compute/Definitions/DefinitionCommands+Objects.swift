@@ -139,7 +139,9 @@ extension DefinitionCommands {
     if case .view(let old)? = session.image.relation(named: statement.name.name, in: schema.id) {
       for (place, column) in zip(view.columns.indices, old.columns) {
         let type = view.columns[place].type
-        if type.oid != column.type.oid, [type.withoutDomain.oid, type.plain.oid].contains(column.type.oid) { view.columns[place].type = column.type }
+        if type.oid != column.type.oid, [type.withoutDomain.oid, type.plain.oid].contains(column.type.oid) {
+          view.columns[place].type = column.type
+        }
       }
     }
     let draft = ViewDraft(

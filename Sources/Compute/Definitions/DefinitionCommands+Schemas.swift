@@ -72,7 +72,9 @@ extension DefinitionCommands {
         try await InlinedFunctions(session: session).reindex(session.image.indexes(of: table.id))
       }
       guard let index = statement.index else { return }
-      if session.image.indexes(of: table.id).contains(where: { $0.name == index }) { return session.report(.unclustered) }
+      if session.image.indexes(of: table.id).contains(where: { $0.name == index }) {
+        return session.report(.unclustered)
+      }
       throw SQLError(.undefinedObject, "index \"\(index)\" for table \"\(table.name)\" does not exist")
     case .index(let name):
       guard case .index(let index) = try session.catalog.relation(name) else {

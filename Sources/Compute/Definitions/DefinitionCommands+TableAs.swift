@@ -193,8 +193,13 @@ extension DefinitionCommands {
 
 extension Planner {
   /// The columns of a new table for a query's rows.
-  fileprivate func columnDrafts(for select: SelectStatement, _ query: PreparedCommand, names: [String]) throws(SQLError) -> [ColumnDraft] {
-    let columns = try image.types.isEmpty ? query.analyzed?.columns ?? [] : markingDomains.analyze(.select(select), text: query.text, parameterTypes: query.parameterTypes).columns
+  fileprivate func columnDrafts(for select: SelectStatement, _ query: PreparedCommand, names: [String]) throws(SQLError)
+    -> [ColumnDraft]
+  {
+    let columns =
+      try image.types.isEmpty
+      ? query.analyzed?.columns ?? []
+      : markingDomains.analyze(.select(select), text: query.text, parameterTypes: query.parameterTypes).columns
     guard names.count <= columns.count else { throw SQLError(.syntaxError, "too many column names were specified") }
     guard !columns.isEmpty else {
       throw SQLError(.featureNotSupported, "tables without columns are not supported")

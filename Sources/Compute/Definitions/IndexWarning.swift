@@ -39,6 +39,8 @@ enum IndexWarning {
 
 extension SQLNotice {
   static var unclustered: SQLNotice {
-    .warning(.featureNotSupported, "CLUSTER has no effect: the rows keep their order, and the index is not marked as clustered")
+    .warning(
+      .featureNotSupported, "CLUSTER has no effect: the rows keep their order, and the index is not marked as clustered"
+    )
   }
 }

@@ -119,7 +119,7 @@ extension OutputColumn {
   /// The column as clients see it.
   var resultColumn: ResultColumn {
     var column = ResultColumn(name: name, type: type, tableOID: tableOID, columnNumber: Int16(clamping: columnNumber))
-    column.mysqlType = mysqlType
+    (column.mysqlType, column.declared) = (mysqlType, declared)
     return column
   }
 }

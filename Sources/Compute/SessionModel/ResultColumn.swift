@@ -12,6 +12,8 @@ package struct ResultColumn: Sendable, Equatable {
   package var columnNumber: Int16
   /// An encoded `MySQLType`, for an expression whose `type` does not say everything.
   package var mysqlType: String?
+  /// For routines: the type with its domain, if it may have one.
+  package var declared: SQLType?
 
   /// A column. Without a table it belongs to an expression.
   package init(name: String, type: SQLType, tableOID: UInt32 = 0, columnNumber: Int16 = 0) {

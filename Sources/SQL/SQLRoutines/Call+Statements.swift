@@ -154,6 +154,11 @@ extension Call {
 
   /// The first row, or nulls.
   func assign(_ answer: RoutineAnswer, to targets: [Program.Target]) throws(SQLError) {
+    var answer = answer
+    // These nulls are no values of the columns' domains, so a variable's domain must check them.
+    if answer.rows.isEmpty, !takesRow(targets) {
+      answer.columns = answer.columns?.map { .init(name: $0.name, type: $0.type.withoutDomain) }
+    }
     try assign(row: Value(row: answer.rows.first ?? answer.columns?.map { _ in .null }, rowType(answer)), to: targets)
   }
 

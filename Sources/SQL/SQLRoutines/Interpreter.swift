@@ -56,8 +56,10 @@ package final class Interpreter {
     -> StoredValue
   {
     let routine = try routine(id)
-    let types: [SQLType] = types.composite?.attributes.map { field in
-      UInt32(field.name).map { planner.image.described(SQLType(oid: $0)) } ?? field.type } ?? [.void]
+    let types: [SQLType] =
+      types.composite?.attributes.map { field in
+        UInt32(field.name).map { planner.image.described(SQLType(oid: $0)) } ?? field.type
+      } ?? [.void]
     let function = routine.function
     guard function.result != .trigger else {
       throw SQLError(.featureNotSupported, "trigger functions can only be called as triggers")

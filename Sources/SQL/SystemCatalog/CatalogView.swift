@@ -41,7 +41,8 @@ package struct CatalogView: Sendable {
     guard database.name != session.database else { return self }
     var other = session
     other.database = database.name
-    return CatalogView(image: (wholeImage ?? image).seen(from: database.id, temporarySchema: nil), session: other, parse: parse)
+    return CatalogView(
+      image: (wholeImage ?? image).seen(from: database.id, temporarySchema: nil), session: other, parse: parse)
   }
 
   // Objects of other databases are in schemas that the session does not see.

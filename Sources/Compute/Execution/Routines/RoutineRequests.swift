@@ -298,7 +298,7 @@ struct RoutineRequests {
     guard case .rows(let source) = result else { return RoutineAnswer() }
     defer { source.close() }
     var (answer, rest) = (RoutineAnswer(), RowStore?.none)
-    answer.columns = source.columns.map { .init(name: $0.name, type: $0.type) }
+    answer.columns = source.columns.map { .init(name: $0.name, type: $0.declared ?? $0.type) }
     answer.declaredTypes = source.columns.map { $0.mysqlType.flatMap(MySQLType.init(encoded:)) }
     while let batch = try await source.nextBatch(maximumRows: session.services.batches.sliceRows) {
       answer.count += batch.rowCount

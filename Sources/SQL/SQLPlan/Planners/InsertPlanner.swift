@@ -351,9 +351,12 @@ struct InsertPlanner {
   }
 
   /// A query's value for a column. If the column has its domain from the query, it takes even the NULL of an outer join.
-  private func selected(_ value: TypedExpression, for index: Int, at location: SourceLocation) throws(SQLError) -> TypedExpression {
+  private func selected(_ value: TypedExpression, for index: Int, at location: SourceLocation) throws(SQLError)
+    -> TypedExpression
+  {
     if case let type = table.columns[index].type, type.hasDomain,
-      statement.fillsNewTable || analyzer.planner.image.materializedViews[table.id] != nil {
+      statement.fillsNewTable || analyzer.planner.image.materializedViews[table.id] != nil
+    {
       return try analyzer.typing.coerce(value, to: value.type.hasDomain ? value.type : type.plain, .implicit)
     }
     return try analyzer.writes.assigned(value, to: index, of: table, at: location).warningOfFits

@@ -195,7 +195,9 @@ package struct Planner: Sendable {
         plan = .query(try locks.plan(query.withColumn, locking: select.locking))
       }
       isVolatile = query.isVolatile(analyzer.rangeTable)
-      columns = analyzer.domains.declaring(analyzer.typing.describedColumns(of: query)) { analyzer.domains.type(at: $0, of: query) }
+      columns = analyzer.domains.declaring(analyzer.typing.describedColumns(of: query)) {
+        analyzer.domains.type(at: $0, of: query)
+      }
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
       let isReferenced = try analyzer.writes.replacesReferenced(insert)

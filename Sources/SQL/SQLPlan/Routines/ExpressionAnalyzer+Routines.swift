@@ -26,8 +26,10 @@ struct RoutineCall {
   /// The call by SQLite: the function's id, the types of its result and arguments as those of a record, and the arguments. A
   /// set is an array of texts. A record's description has no domains, so their oids are the names of its fields.
   func expression(asSet: Bool) -> TypedExpression {
-    let types = SQLType.record(of: ([result] + arguments.indices.map { domains[$0] ?? arguments[$0].type }).map {
-      .init(name: $0.hasDomain ? String($0.oid) : "", type: $0) })
+    let types = SQLType.record(
+      of: ([result] + arguments.indices.map { domains[$0] ?? arguments[$0].type }).map {
+        .init(name: $0.hasDomain ? String($0.oid) : "", type: $0)
+      })
     let list =
       ["\(function.id)", asSet ? "1" : "0", types.argument, "\(collation?.oid ?? 0)"]
       + arguments.indices.map { "$\($0 + 1)" }
@@ -243,7 +245,8 @@ extension ExpressionAnalyzer {
       return input.isSpread ? .array(values, type) : values[0]
     }
     func domain(_ declared: SQLType) -> SQLType? {
-      guard declared.isPolymorphic, !declared.isPolymorphicRange, !function.isAggregate, domains.request(for: given) else { return nil }
+      guard declared.isPolymorphic, !declared.isPolymorphicRange, !function.isAggregate, domains.request(for: given)
+      else { return nil }
       let family = inputs.filter { $0.type.isPolymorphic && $0.type.isCompatibleFamily == declared.isCompatibleFamily }
       let element = domains.element(
         of: family.flatMap { input in input.values.map { _ in input.isSpread ? SQLType.anyelement : input.type } },
@@ -252,7 +255,9 @@ extension ExpressionAnalyzer {
     }
     var call = RoutineCall(
       function: function, arguments: arguments, places: function.arguments.indices.map(targets.firstIndex),
-      result: try result(of: function) { type throws(SQLError) in if let found = domain(type) { found } else { try concrete(type) } },
+      result: try result(of: function) { type throws(SQLError) in
+        if let found = domain(type) { found } else { try concrete(type) }
+      },
       state: try concrete(resolved(function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) } ?? .void)),
       collation: !function.isMySQL && ExtensionLetters(analyzer: analyzer).routinesTakeCollations
         ? try typing.collations(of: given).first : nil)
@@ -325,7 +330,9 @@ extension ExpressionAnalyzer {
     let collations = InlinedCollations(analyzer: analyzer, call: call)
     guard
       let value = try? with(
-        zip(collations.arguments(), function.inputs.indices).map { domains.declaring($0, as: call.domains[$1] ?? planner.image.resolved(function.inputs[$1].type)) },
+        zip(collations.arguments(), function.inputs.indices).map {
+          domains.declaring($0, as: call.domains[$1] ?? planner.image.resolved(function.inputs[$1].type))
+        },
         named: function.inputs.map(\.name), label: function.name,
         { () throws(SQLError) in
           analyzer.variables?.isBound = function.isBound

@@ -36,7 +36,10 @@ extension RecordFunction {
 
   private func rows(_ elements: [String?], _ view: CatalogView) throws(SQLError) -> [[String?]] {
     switch name {
-    case "aclexplode": return try elements.compactMap { $0 }.map { item throws(SQLError) in try AccessList.rows(item, view) }.flatMap { $0 }
+    case "aclexplode":
+      return try elements.compactMap { $0 }.map { item throws(SQLError) in try AccessList.rows(item, view) }.flatMap {
+        $0
+      }
     case "pg_options_to_table":
       if elements.contains(nil) {
         throw SQLError(.nullValueNotAllowed, "null array element not allowed in this context")

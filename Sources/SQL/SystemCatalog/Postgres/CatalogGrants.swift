@@ -65,7 +65,9 @@ struct CatalogGrants: CatalogPart {
 
   /// `pg_shdepend`: the roles that own an object (`o`), are in its privileges (`a`), or are named by a policy (`r`).
   func dependenciesOnRoles() -> [CatalogRow] {
-    image.databases.values.sorted { $0.id < $1.id }.flatMap { CatalogGrants(objects.seen(from: $0)).dependenciesOnRoles(in: $0.id) }
+    image.databases.values.sorted { $0.id < $1.id }.flatMap {
+      CatalogGrants(objects.seen(from: $0)).dependenciesOnRoles(in: $0.id)
+    }
   }
 
   private func dependenciesOnRoles(in database: ObjectID) -> [CatalogRow] {
@@ -73,7 +75,8 @@ struct CatalogGrants: CatalogPart {
     func add(_ id: ObjectID, in catalog: UInt32? = nil, column: Int = 0, _ roles: [ObjectID?], _ kind: String) {
       rows += Set(roles.compactMap(\.self)).filter { $0 >= .firstUser }.sorted().map {
         [
-          "dbid": .oid(id == database && catalog == nil ? 0 : database.rawValue), "classid": .oid(catalog ?? objects.catalog(of: id)), "objid": .oid(id.rawValue),
+          "dbid": .oid(id == database && catalog == nil ? 0 : database.rawValue),
+          "classid": .oid(catalog ?? objects.catalog(of: id)), "objid": .oid(id.rawValue),
           "objsubid": .number(column), "refclassid": .oid(CatalogOID.roleCatalog), "refobjid": .oid($0.rawValue),
           "deptype": .text(kind),
         ]
@@ -100,7 +103,9 @@ struct CatalogGrants: CatalogPart {
       add(part.id, part.policy?.roles ?? [], "r")
       add(part.id, [part.statisticsObject?.ownerID], "o")
     }
-    for part in objects.publications.all where part.publication != nil { add(part.id, in: Self.publicationCatalog, [part.dependencies.first], "o") }
+    for part in objects.publications.all where part.publication != nil {
+      add(part.id, in: Self.publicationCatalog, [part.dependencies.first], "o")
+    }
     for id in image.extensions.keys.sorted() { add(id, [image.extensions[id]?.ownerID], "o") }
     for list in defaultLists {
       add(list.id, in: Self.defaultsCatalog, [list.creator], "o")
@@ -122,14 +127,17 @@ struct CatalogGrants: CatalogPart {
     let letters: [PrivilegeTarget: String] = [.table: "r", .sequence: "S", .function: "f", .type: "T", .schema: "n"]
     return defaultLists.map {
       [
-        "oid": .oid($0.id.rawValue), "defaclrole": .oid($0.creator.rawValue), "defaclnamespace": .oid($0.schema?.rawValue ?? 0),
+        "oid": .oid($0.id.rawValue), "defaclrole": .oid($0.creator.rawValue),
+        "defaclnamespace": .oid($0.schema?.rawValue ?? 0),
         "defaclobjtype": .text(letters[$0.kind] ?? ""), "defaclacl": text($0.grants),
       ]
     }
   }
 
   /// What ALTER DEFAULT PRIVILEGES has set for one role's new objects of one kind.
-  private typealias DefaultList = (id: ObjectID, creator: ObjectID, schema: ObjectID?, kind: PrivilegeTarget, grants: [PrivilegeGrant])
+  private typealias DefaultList = (
+    id: ObjectID, creator: ObjectID, schema: ObjectID?, kind: PrivilegeTarget, grants: [PrivilegeGrant]
+  )
 
   private var defaultLists: [DefaultList] {
     var lists: [DefaultList] = []

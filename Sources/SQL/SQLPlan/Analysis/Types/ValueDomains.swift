@@ -97,13 +97,15 @@ struct ValueDomains: AnalyzerPart {
     case .subquery(let query) where entry.name == GroupingSets.name:
       return common(values(at: index, of: query).filter { $0 != .constant(.null, $0.type) })
     case .subquery(let query): return type(at: index, of: query)
-    case .commonTable(let id): return (analyzer.commonQueries[id] ?? analyzer.firstTerms[id]).map { type(at: index, of: $0) }
+    case .commonTable(let id):
+      return (analyzer.commonQueries[id] ?? analyzer.firstTerms[id]).map { type(at: index, of: $0) }
     case .setFunction(let function): return index == 0 ? rows(of: function) : nil
     case .lockstep(let functions): return functions.dropFirst(index).first.flatMap(rows)
     case .single(let values): return values.dropFirst(index).first.map(type)
     case .virtual(let rows) where rows.content == .given:
       return planner.givenRelations[rows.name]?.dropFirst(index).first?.declared
-        ?? analyzer.variables?.tables[rows.name].flatMap { planner.image.tables[$0] }?.columns.dropFirst(index).first?.type
+        ?? analyzer.variables?.tables[rows.name].flatMap { planner.image.tables[$0] }?.columns.dropFirst(index).first?
+        .type
     default: return nil
     }
   }
@@ -131,7 +133,9 @@ struct ValueDomains: AnalyzerPart {
 
   /// Whether the domains of these values are known. If they may have any, the statement is analysed again with marks.
   func request(for values: [TypedExpression]) -> Bool {
-    guard !planner.marksDomains, !planner.image.types.isEmpty, !planner.session.ignoresUserOperators else { return areMarked }
+    guard !planner.marksDomains, !planner.image.types.isEmpty, !planner.session.ignoresUserOperators else {
+      return areMarked
+    }
     let oids = values.flatMap { [$0.type.oid, $0.type.plain.elementType?.oid] }
     if planner.image.describedTypes.values.contains(where: { $0.hasDomain && oids.contains($0.withoutDomain.oid) }) {
       analyzer.dependencies.needsDomains = true
@@ -141,7 +145,8 @@ struct ValueDomains: AnalyzerPart {
 
   /// Marks a value that enters or leaves a domain, if all are marked or that domain has an operator.
   func declaring(_ value: TypedExpression, as declared: SQLType) -> TypedExpression {
-    guard mysql == nil, areMarked || !planner.image.functions.isEmpty, !analyzer.isForDisplay, case let known = type(of: value),
+    guard mysql == nil, areMarked || !planner.image.functions.isEmpty, !analyzer.isForDisplay,
+      case let known = type(of: value),
       known.oid != declared.oid, needsMark(known) || needsMark(declared)
     else { return value }
     let signature = FunctionSignature(
@@ -154,12 +159,16 @@ struct ValueDomains: AnalyzerPart {
     guard type.hasDomain else { return false }
     let oids = [type.oid, type.elementType?.oid]
     return areMarked
-      || planner.image.functions.values.contains { $0.kind == "operator" && $0.key.argumentTypes.contains { oids.contains($0) } }
+      || planner.image.functions.values.contains {
+        $0.kind == "operator" && $0.key.argumentTypes.contains { oids.contains($0) }
+      }
   }
 
-  /// The columns of a result, with their declared types if these are known.
+  /// The columns of a result, with their declared types if these are known. A routine's `record` variables need them.
   func declaring(_ columns: [Query.Column], by type: (Int) -> SQLType) -> [Query.Column] {
-    guard planner.marksDomains, mysql == nil else { return columns }
+    guard mysql == nil, planner.marksDomains || analyzer.variables != nil,
+      request(for: columns.map { .constant(.null, $0.type) })
+    else { return columns }
     var columns = columns
     for index in columns.indices { columns[index].declared = type(index) }
     return columns
@@ -167,7 +176,9 @@ struct ValueDomains: AnalyzerPart {
 
   /// A recursive term reads the domains of the first term. Other readers get only those that both terms have.
   func noting(_ recursive: CommonTableQuery) -> CommonTableQuery {
-    guard mysql == nil, !planner.image.types.isEmpty, var first = analyzer.firstTerms[recursive.id] else { return recursive }
+    guard mysql == nil, !planner.image.types.isEmpty, var first = analyzer.firstTerms[recursive.id] else {
+      return recursive
+    }
     var before: [Query.Column]
     // A column that loses its domain may feed another one.
     repeat {
@@ -182,10 +193,14 @@ struct ValueDomains: AnalyzerPart {
   func shownOID(of value: TypedExpression, at location: SourceLocation) throws(SQLError) -> UInt32? {
     if request(for: [value]), case let declared = type(of: value), declared.hasDomain { return declared.oid }
     var hasNoOID = value.type.elementType?.composite?.relationOID != nil
-    if case .column(let relation, _, _)? = value.wholeRowFields?.first, case .virtual(let source) = analyzer.rangeTable[relation].source {
+    if case .column(let relation, _, _)? = value.wholeRowFields?.first,
+      case .virtual(let source) = analyzer.rangeTable[relation].source
+    {
       hasNoOID = source.content == .catalog && value.type.oid == SQLType.record.oid
     }
-    guard !hasNoOID else { throw unsupported("pg_typeof of an array of a table's rows, or of a system catalog's row,", at: location) }
+    guard !hasNoOID else {
+      throw unsupported("pg_typeof of an array of a table's rows, or of a system catalog's row,", at: location)
+    }
     return value.type.composite?.relationOID
   }
 }
