@@ -97,17 +97,17 @@ SELECT name FROM city;
 --> in A
 --> in B
 --> in C
--- A large INSERT may refer to rows that it writes later.
+-- A large INSERT may refer to rows that it writes later. With small batches, these are large.
 CREATE TABLE node (id int PRIMARY KEY, next int) PARTITION BY RANGE (id);
 --> CREATE TABLE
 CREATE TABLE low_node PARTITION OF node FOR VALUES FROM (0) TO (100000);
 --> CREATE TABLE
 ALTER TABLE low_node ADD FOREIGN KEY (next) REFERENCES node;
 --> ALTER TABLE
-INSERT INTO node SELECT n, 12002 - n FROM generate_series(1, 12000) n;
+INSERT INTO node SELECT n, 122 - n FROM generate_series(1, 120) n;
 --> ERROR 23503: insert or update on table "low_node" violates foreign key constraint "low_node_next_fkey"
-INSERT INTO node SELECT n, 12001 - n FROM generate_series(1, 12000) n;
---> INSERT 0 12000
+INSERT INTO node SELECT n, 121 - n FROM generate_series(1, 120) n;
+--> INSERT 0 120
 -- Keys also shift under a publication of inserts only.
 -- unpartitioned: a row that changes its partition is an insert in PostgreSQL too
 CREATE TABLE queue_place (id int PRIMARY KEY);
