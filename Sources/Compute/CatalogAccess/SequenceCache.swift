@@ -147,6 +147,17 @@ package final class SequenceCache {
     ranges[id]?.lastTaken = nil
   }
 
+  /// The same for the values that a session has taken, in their order: the last ones that have no gap between them.
+  package func giveBack(taken values: [Int64], _ id: ObjectID) {
+    guard var range = ranges[id], waiting[id] == nil else { return }
+    var expected = range.last &- range.remaining &* range.increment
+    for value in values.reversed() {
+      guard value == expected else { break }
+      (range.next, range.remaining, expected) = (value, range.remaining + 1, value &- range.increment)
+      ranges[id] = range
+    }
+  }
+
   /// Identifies the outage of the log during which values come from expired ranges; nil if there is none.
   package var currentOutage: UInt64? { outage.flatMap { Loop.now < $0.end ? $0.start : nil } }
 

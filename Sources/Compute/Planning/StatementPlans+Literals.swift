@@ -1,5 +1,6 @@
 import PreparedStatements
 import SQLParser
+import SQLPlan
 import SQLTypes
 
 /// Plans shared by statements that differ only in their literals.
@@ -73,6 +74,8 @@ extension StatementPlans {
     for (literal, type) in zip(literals.literals, types) {
       // In a comparison, the literal is not truncated to the column's length or scale.
       let type = literal.isRowValue || type.keepsBlanks ? type : type.base
+      // The statement has not begun, so the context still has the time of the previous one.
+      guard literal.isNumber || ClockLiteral(literal.text, as: type) == nil else { return nil }
       guard let value = try? TypeInput.parse(literal.text, as: type, context: context) else { return nil }
       // The number -0.0 is a numeric, whose zero has no sign.
       if literal.isNumber, case .real(0) = value { values.append(.real(0)) } else { values.append(value) }

@@ -170,6 +170,7 @@ package final class StatementRunner {
         try admission.admit(current.analyzed, scope)
         return current
       }
+      if let literal = analyzed.dependencies.clockLiteral { session.warn(of: literal, in: command) }
       if analyzed.isCompound { try await transactions.takeSnapshot(scope) }
       if analyzed.stepwise != nil, tree.searchesWhileWritingToLimit { scope.usedByRoutines = [] }
       var options = options

@@ -23,6 +23,8 @@ package struct RoutineState {
   /// Counts what must not happen a second time when a statement is planned again.
   package var effects = 0
   package var lastCursor = 0
+  /// The routines that have caused the warning of a `ClockLiteral`.
+  var warnedOfClock: Set<ObjectID> = []
   /// For the program whose statement is running.
   package var outputs: [FunctionOutput] = []
   /// The rows that statements of routines have changed so far.

@@ -33,7 +33,9 @@ extension RowwiseWrite {
     }
     if isGrouped {
       for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
-        try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
+        try await forEachSlice(of: found, search, keepsRepeated: rules?.choosesAmongMatches == true) {
+          try await apply($0.filter { $0.event == event })
+        }
       }
     } else {
       try await noteHeldKeys()

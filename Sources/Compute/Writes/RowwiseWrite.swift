@@ -294,7 +294,10 @@ package final class RowwiseWrite {
     }
     begunCount += given.count
     var changes = try await withLateValues(given)
-    if let rules { changes = try await rules.unreplaced(changes, of: self) }
+    changes =
+      if let rules { try await rules.unreplaced(changes, of: self) } else {
+        try await computing(plan.rules.ownValues, for: changes)
+      }
     guard !changes.isEmpty else { return }
     if changes.count > 1, batchRows > 1, try await triggersTellBatches(changes) { batchRows = 1 }
     for start in stride(from: 0, to: changes.count, by: batchRows) {

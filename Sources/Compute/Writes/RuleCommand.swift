@@ -120,8 +120,8 @@ struct RuleCommand {
   func checkedRows(reading reads: [Int: Int]) async throws -> RowStore {
     try await rules.outer?.computeRows(reading: withCondition(reads), of: rules.plan.table)
     let rows = try await rows(reading: reads)
-    // A search computes one value for both the condition and the command.
-    let counts = if case .found = command.rows { withCondition(reads) } else { reads }
+    // A search may compute one value for both the condition and the command.
+    let counts = if case .found = command.rows, rules.plan.rules.conditionValues[rule.id] == nil { withCondition(reads) } else { reads }
     try await refuseVarying(rules.varyingColumns(counts).filter { counts[$0] != 1 }, in: rows, reading: reads)
     return rows
   }
@@ -146,12 +146,16 @@ struct RuleCommand {
     case (_, let kept?): while let rows = try await kept.next()?.rows { try await addIfApplying(rows) }
     case (.inserted, nil):
       try await write.forEachProposal {
-        let proposed = try await rules.filter(rules.fixingValues(of: $0, write), where: rule, applies: true, write)
-        try await add(rules.rows(proposed, reading: reads, write))
+        for group in try await rules.groups(of: rules.fixingValues(of: $0, write)) {
+          try await add(rules.rows(rules.filter(group, where: rule, applies: true, write), reading: reads, write))
+        }
       }
     case (.found(let search), nil):
       try await write.forEachSlice(of: write.lockedRows(search, write.parameters), search, keepsRepeated: true) {
-        try await addIfApplying(rules.rows($0, of: write))
+        for group in rules.groups(of: $0) {
+          let changes = try await rules.filter(group, where: rule, applies: true, write)
+          try await add(rules.rows(write.computing(write.plan.rules.commands[place].values, for: changes), of: write))
+        }
       }
     case (.withoutTable(let query), nil):
       guard !write.plan.isHeir else { return }

@@ -25,6 +25,9 @@ final class WriteRules {
   private(set) var keptRows: RowStore?
   /// Set if the write is itself the command of a rule.
   let outer: NestedRuleSource?
+  /// The tablet and key of the last row that no rule has replaced.
+  private var lastUnreplaced: [StoredValue] = []
+  private var hasWarned = false
 
   private init?(_ write: RowwiseWrite) {
     guard write.hasTriggers, let event = write.plan.events.first else { return nil }
@@ -49,6 +52,9 @@ final class WriteRules {
   var replacesAll: Bool { !isKeyAction && replacing.contains { $0.trigger.condition.isEmpty } }
   /// Whether the commands compute their own rows. If not, they get those of the write.
   private var repeatsSource: Bool { !areFormer && keptRows == nil }
+
+  /// A join may find a row several times, of which the first that no rule replaces counts.
+  var choosesAmongMatches: Bool { plan.events == [.update] && !areFormer && !plan.isView && !replacing.isEmpty }
 
   /// How often the write itself reads each column of NEW.
   private var ownReads: [Int: Int] {
@@ -93,9 +99,12 @@ final class WriteRules {
   /// The rows of an INSERT that no rule takes the place of. The others draw no serial keys.
   func unreplaced(_ proposed: [[PlanParameter]], of write: RowwiseWrite) async throws -> [[PlanParameter]] {
     guard repeatsSource, !replacing.isEmpty else { return proposed }
-    var rows = try await fixingValues(of: proposed, write)
-    for rule in replacing { rows = try await filter(rows, where: rule, applies: false, write) }
-    return rows
+    var kept: [[PlanParameter]] = []
+    for var rows in try await groups(of: fixingValues(of: proposed, write)) {
+      for rule in replacing { rows = try await filter(rows, where: rule, applies: false, write) }
+      kept += try await write.writes.completed(rows).map { $0.map(PlanParameter.constant) }
+    }
+    return kept
   }
 
   /// The changes that no rule takes the place of.
@@ -103,16 +112,18 @@ final class WriteRules {
     if isInsert, replacing.isEmpty || repeatsSource { return changes }
     if areFormer { return try await runForEachRow(changes, of: write) }
     try await keep(changes, of: write)
-    var kept = changes
-    for rule in replacing {
-      kept = try await zip(kept, applies(rule, to: rows(kept, of: write))).filter { !$1 }.map(\.0)
-      // PostgreSQL fails too if a rule replaces the whole action.
-      guard isKeyAction, rule.trigger.condition.isEmpty, !changes.isEmpty else { continue }
+    // PostgreSQL fails too if a rule replaces the whole action.
+    if isKeyAction, !changes.isEmpty, let rule = replacing.first(where: \.trigger.condition.isEmpty) {
       throw SQLError(
         .featureNotSupported, "replacing the action of a foreign key by rule \"\(rule.name)\" is not supported",
         detail: "Rows of \"\(plan.table.name)\" would be left without a parent.")
     }
-    return kept
+    var kept: [Change] = []
+    for var group in groups(of: changes) {
+      for rule in replacing { group = try await filter(group, where: rule, applies: false, write) }
+      kept += try await write.computing(write.plan.rules.ownValues, for: group)
+    }
+    return choosesAmongMatches ? kept.filter { exchange(&lastUnreplaced, with: $0.identity) != $0.identity } : kept
   }
 
   /// ALSO rules that get the rows of an INSERT see them as they are written.
@@ -169,17 +180,47 @@ final class WriteRules {
     }
   }
 
+  /// If a condition computes volatile values, each row gets its own values before the next one is tested.
+  func groups<Row>(of rows: [Row]) -> [[Row]] {
+    plan.rules.conditionReads.values.allSatisfy { varyingColumns($0).isEmpty } ? [rows] : rows.map { [$0] }
+  }
+
+  func filter(_ changes: [Change], where rule: ArmedTrigger, applies wanted: Bool, _ write: RowwiseWrite)
+    async throws -> [Change]
+  {
+    let kept = try await filter(changes, where: rule, applies: wanted) { _ in
+      try await rows(write.computing(write.plan.rules.conditionValues[rule.id], for: changes), of: write)
+    }
+    if plan.rules.hasEarlyEffects,
+      kept.count < changes.count || !varyingColumns(plan.rules.conditionReads[rule.id] ?? [:]).isEmpty,
+      !exchange(&hasWarned, with: true)
+    {
+      session.report(
+        .warning(
+          .warning, "volatile values were computed for all rows before the condition of rule \"\(rule.name)\"",
+          detail: "Sequences may give other numbers than in PostgreSQL.",
+          hint: "Move the subqueries of these values from SET to FROM."))
+    }
+    return kept
+  }
+
   func filter(_ proposed: [[PlanParameter]], where rule: ArmedTrigger, applies wanted: Bool, _ write: RowwiseWrite)
     async throws -> [[PlanParameter]]
   {
+    try await filter(proposed, where: rule, applies: wanted) { try await rows(proposed, reading: $0, write) }
+  }
+
+  private func filter<Row>(
+    _ given: [Row], where rule: ArmedTrigger, applies wanted: Bool,
+    compute: (_ reads: [Int: Int]) async throws -> [[StoredValue]]
+  ) async throws -> [Row] {
+    if rule.trigger.condition.isEmpty { return wanted ? given : [] }
     let reads = plan.rules.conditionReads[rule.id] ?? [:]
-    let rows = try await rows(proposed, reading: reads, write)
-    if let column = varyingColumns(reads).first(where: { reads[$0] != 1 }),
-      try await rows != self.rows(proposed, reading: reads, write)
-    {
+    let rows = try await compute(reads)
+    if let column = varyingColumns(reads).first(where: { reads[$0] != 1 }), try await rows != compute(reads) {
       throw repeatedValue(of: column, in: rule)
     }
-    return try await zip(proposed, applies(rule, to: rows)).filter { $1 == wanted }.map(\.0)
+    return try await zip(given, applies(rule, to: rows)).filter { $1 == wanted }.map(\.0)
   }
 
   /// Leaves out dates and times, because two readings of the clock may well agree.
@@ -197,6 +238,17 @@ final class WriteRules {
 }
 
 extension RowwiseWrite {
+  /// See `RulePlan.conditionValues`.
+  func computing(_ late: RowwisePlan.LateValues?, for found: [Change]) async throws -> [Change] {
+    guard let late, !found.isEmpty else { return found }
+    var changes = found
+    // The query scans only the given rows, and so keeps their order.
+    for (place, values) in try await rows(late.query, over: given(found, areOld: true)).enumerated() {
+      for (column, value) in zip(late.columns, values) { changes[place].new?[column] = value }
+    }
+    return changes
+  }
+
   /// Runs one step of a statement with rules. Its queries and STABLE functions see what the earlier steps have changed.
   func seeingEarlierSteps(_ body: () async throws -> Void) async throws {
     guard let outer = scope.startSavepoint, !scope.hasParts else { return try await body() }

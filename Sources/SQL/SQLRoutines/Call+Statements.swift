@@ -39,6 +39,7 @@ extension Call {
   private func statement(_ sql: Program.SQL) throws(SQLError) -> NestedStatement {
     var statement = try statement(sql.text, sql.tree, sql.names, variables)
     statement.variables?.literalSettings = literalSettings(of: sql)
+    if routine.isProcedural { statement.plannedFor = routine.function.id }
     return statement
   }
 

@@ -249,6 +249,10 @@ final class Call {
       plan = try ExpressionPlan(sql.tree, scope, as: target, interpreter)
       routine.plans[sql.number] = [plan!] + routine.plans[sql.number].prefix(15)
     }
+    if let literal = plan?.clockLiteral, routine.isProcedural {
+      // Without a session, there is nobody to warn.
+      _ = try? host.ask(.warnOfClock(literal, routine: routine.function.id))
+    }
     plans[sql.number] = plan
     return plan!
   }

@@ -14,6 +14,7 @@ final class Routine {
   /// Whether `plpgsql.variable_conflict` applies, because the body does not choose for itself.
   private let inheritsConflict: Bool
   let changesSession: Bool
+  let isProcedural: Bool
   /// What `plpgsql.extra_errors` asks for.
   private(set) var (refusesFurtherRows, refusesOtherFieldCounts) = (false, false)
   /// Whether it never asks how many rows a statement has met.
@@ -42,6 +43,7 @@ final class Routine {
       function.isMySQL && (given == nil || !function.body.isEmpty) ? try MySQLParser.parse(stored: function.body) : nil
     let program = if let known = given ?? stored?.program { known } else { try function.program() }
     (self.program, definition) = (program, stored?.definition)
+    isProcedural = function.isProcedural
     changesSession = function.isSecurityDefiner || !function.settings.isEmpty
     ignoresRowCounts = program.words.isDisjoint(with: ["found", "diagnostics"])
     fits = program.variables.map { variable in
@@ -93,6 +95,7 @@ final class ExpressionPlan {
   let direct: RoutineExpression.Direct?
   let places: [(slot: Int, field: Int?)]
   let target: SQLType?
+  let clockLiteral: ClockLiteral?
   let literalSettings: LiteralSettings?
   let collation: TextCollation?
   private let used: [(slot: Int, type: SQLType)]
@@ -120,6 +123,7 @@ final class ExpressionPlan {
       planned = nil
     }
     (expression, direct, self.places, self.target) = (planned, planned?.direct, places, target)
+    clockLiteral = planned?.dependencies.clockLiteral
     used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }
     declared = (variables.declaredTypes, variables.fieldTypes)
     (environment, generation) = (interpreter.environment, interpreter.generation)

@@ -24,6 +24,7 @@ package enum RoutineRequest: Sendable {
   /// Runs a write with each of the values. Unless the answer says `runsTogether`, nothing is written.
   case runTogether(NestedStatement, [[StoredValue]])
   case notice(level: String, SQLError)
+  case warnOfClock(ClockLiteral, routine: ObjectID)
   /// The answer's count is the savepoint's number.
   case setSavepoint
   case endSavepoint(Int, keeps: Bool)
@@ -75,6 +76,8 @@ package struct NestedStatement: Sendable {
   package var sight = Sight.own
   /// Set for the query of a FOR loop.
   package var loopBody: LoopBody?
+  /// The PL/pgSQL routine for which PostgreSQL would keep its plan.
+  package var plannedFor: ObjectID?
 
   /// Why the routine runs it.
   package enum Purpose: Sendable, Equatable {

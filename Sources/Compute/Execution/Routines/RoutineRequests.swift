@@ -65,7 +65,7 @@ struct RoutineRequests {
       session.state.routines.lastCursor += 1
       return RoutineAnswer(count: session.state.routines.lastCursor)
     case .notice, .nextRows, .variables, .valueWarnings, .conditions, .dropConditions, .passOutput, .setVariable,
-      .returnParameter, .checkFrozenValues, .topLevel:
+      .returnParameter, .checkFrozenValues, .topLevel, .warnOfClock:
       break
     }
     return answer
@@ -83,6 +83,7 @@ struct RoutineRequests {
     case .notice(let level, let fields):
       session.report(SQLNotice(severity: Severity(rawValue: level.uppercased()) ?? .notice, fields: fields))
       if await session.state.client?.flushAndDrain() == false { scope.cancellation.cancel() }
+    case .warnOfClock(let literal, let routine): session.state.warn(of: literal, inRoutine: routine)
     case .nextRows(let pending):
       guard let pending = pending as? StoredAnswer, let batch = try await pending.source.next() else { break }
       (answer.rows, answer.rest) = (batch.rows, pending)

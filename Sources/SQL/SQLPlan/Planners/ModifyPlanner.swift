@@ -380,7 +380,7 @@ struct ModifyPlanner {
     let ruled = rows.postponesAllValues ? nil : RulePlanner(rows, action.event)
     // LIMIT must take the same rows in each search.
     let ruledOrder = ruled == nil || limit == nil || rows.target.isView ? nil : orderBy + scanOrder(after: orderBy)
-    let rules = try ruled?.plan(action, from: from, where: condition) { (action) throws(SQLError) in
+    let rules = try ruled?.plan(&action, from: from, where: condition) { (action) throws(SQLError) in
       try self.search(action, where: rows.visible(own, for: commands), order: ruledOrder ?? orderBy, limit: limit)
     }
     if let limit, countsRowsLate {

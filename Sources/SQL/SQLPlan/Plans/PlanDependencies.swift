@@ -68,6 +68,7 @@ package struct PlanDependencies: Sendable, Hashable {
   var readsStatementTime = false
   /// See `ValueDomains.request`.
   var needsDomains = false
+  package var clockLiteral: ClockLiteral?
   /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
   /// The schemas of those that the statement names itself.
@@ -104,6 +105,7 @@ package struct PlanDependencies: Sendable, Hashable {
     modes.formUnion(other.modes)
     needsDomains = needsDomains || other.needsDomains
     mysqlSettings = mysqlSettings ?? other.mysqlSettings
+    clockLiteral = clockLiteral ?? other.clockLiteral
     merge(\.tables)
     merge(\.tableIndexes)
     merge(\.tableOptions)

@@ -34,10 +34,17 @@ extension RowwisePlanner {
     let late = action.values.filter { isLate($1) }.sorted { $0.key < $1.key }
     guard !late.isEmpty || action.lateCondition != nil else { return nil }
     for (column, value) in late { action.values[column] = .constant(.null, value.type) }
+    return try lateValues(late, where: action.lateCondition)
+  }
+
+  /// The search must be planned afterwards, because it returns their operands.
+  func lateValues(_ late: [(key: Int, value: TypedExpression)], where test: TypedExpression? = nil) throws(SQLError)
+    -> RowwisePlan.LateValues
+  {
     // The search may still use the entries of their subqueries.
     var rangeTable = analyzer.rangeTable
     let values = late.map { overOperands($1, &rangeTable) }
-    let condition = action.lateCondition.map { overOperands($0, &rangeTable) }
+    let condition = test.map { overOperands($0, &rangeTable) }
     let query = try overGivenRows(values + [.constant(.null, .int4)], where: condition, rangeTable)
     return RowwisePlan.LateValues(columns: late.map(\.key), query: query, isFilter: condition != nil)
   }

@@ -11,6 +11,8 @@ package struct RulePlan: Sendable {
     /// How often it reads each column of NEW.
     package var reads: [Int: Int]
     package var rows = Rows.inserted
+    /// See `conditionValues`.
+    package var values: RowwisePlan.LateValues?
   }
 
   package enum Rows: Sendable {
@@ -25,6 +27,12 @@ package struct RulePlan: Sendable {
   package var conditionReads: [ObjectID: [Int: Int]] = [:]
   /// The columns of NEW whose value is computed only where it is read.
   package var volatileColumns: Set<Int> = []
+  /// If a rule has a condition, the searches of an UPDATE leave out volatile values. The condition computes those that it reads. Then
+  /// the command, or the UPDATE itself, computes its own for the remaining rows.
+  package var conditionValues: [ObjectID: RowwisePlan.LateValues] = [:]
+  package var ownValues: RowwisePlan.LateValues?
+  /// Set if the searches compute values with side effects for all rows, because one of the values has a subquery.
+  package var hasEarlyEffects = false
   /// The generated columns that rules read.
   package var generated: [ComputedValues.Generated] = []
   /// Set for an INSERT of MySQL's dialect. Its rules get the rows that it has computed, with their AUTO_INCREMENT values.

@@ -28,18 +28,18 @@ struct RulePlanner {
     case .query(_, let slots), .rows(let slots):
       for case (let column, .value(let value)) in slots.enumerated() where value.isVolatile { volatile.append(column) }
     }
-    var plan = try plan(volatileColumns: Set(volatile)) { _, _ in .inserted }
+    var plan = try plan(volatileColumns: Set(volatile)) { _, _, _ in }
     plan.keepsRows = analyzer.mysql != nil
     return plan
   }
 
-  /// For an UPDATE or DELETE.
+  /// For an UPDATE or DELETE. Takes `RulePlan.ownValues` out of the action.
   ///
   /// - Parameters:
   ///   - others: its FROM or USING.
   ///   - search: plans its search for an action.
   func plan(
-    _ action: RowwisePlanner.Action, from others: [FromNode], where condition: TypedExpression?,
+    _ action: inout RowwisePlanner.Action, from others: [FromNode], where condition: TypedExpression?,
     search: (RowwisePlanner.Action) throws(SQLError) -> RowwisePlan.Search
   ) throws(SQLError) -> RulePlan {
     // A command gets all its rows at once.
@@ -49,30 +49,49 @@ struct RulePlanner {
     let readsTable =
       analyzer.mysql != nil || !analyzer.rangeTable.columns(in: tests, of: [rows.target.relation]).isEmpty
     let volatile = Set(action.values.filter(\.value.isVolatile).keys)
-    var plan = try plan(volatileColumns: volatile, needsRowNames: !readsTable) { (read, namesRow) throws(SQLError) in
+    let given = action
+    let hasFormerRule = rules.contains { attachment in
+      attachment.rule.map { analyzer.planner.image.isFormerRule(attachment.id, $0) } == true
+    }
+    let hasSubquery = volatile.contains { given.values[$0]?.hasSubquery == true }
+    let testedFirst = hasFormerRule || hasSubquery ? [] : rules.filter { $0.rule?.condition.isEmpty == false }
+    func values(of columns: some Sequence<Int>) throws(SQLError) -> RowwisePlan.LateValues? {
+      let late = given.values.filter { volatile.contains($0.key) && columns.contains($0.key) }
+      return late.isEmpty ? nil : try rows.lateValues(late.sorted { $0.key < $1.key })
+    }
+    // This also adds the operands of all volatile values to the searches.
+    let allValues = testedFirst.isEmpty || analyzer.mysql != nil ? nil : try values(of: volatile)
+    var plan = try plan(volatileColumns: volatile, needsRowNames: !readsTable) {
+      (command, read, namesRow) throws(SQLError) in
       guard readsTable || namesRow else {
         let one = TypedExpression.constant(.integer(1), .int4)
         var query = Query(Select(targets: [one], from: others, condition: analyzer.typing.conjunction(tests)))
         query.commonTables = rows.commonTables
-        return .withoutTable(
+        return command.rows = .withoutTable(
           try QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query).plan())
       }
-      var own = action
-      for column in volatile.subtracting(read) { own.values[column] = rows.row[column] }
-      return .found(try search(own))
+      var own = given
+      let isLate = allValues != nil && testedFirst.map(\.id).contains(command.ruleID)
+      if isLate { command.values = try values(of: command.reads.keys) }
+      for column in isLate ? volatile : volatile.subtracting(read) { own.values[column] = rows.row[column] }
+      command.rows = .found(try search(own))
     }
+    for attachment in testedFirst where allValues != nil {
+      plan.conditionValues[attachment.id] = try values(of: plan.conditionReads[attachment.id, default: [:]].keys)
+      if attachment.rule?.kind.contains(.instead) == true { plan.ownValues = allValues }
+    }
+    for column in plan.ownValues?.columns ?? [] { action.values[column] = rows.row[column] }
+    plan.hasEarlyEffects =
+      hasSubquery && analyzer.mysql == nil
+      && !(analyzer.dependencies.advancedSequences.isEmpty && analyzer.dependencies.volatileRoutines.isEmpty)
     // The statement does not search a view that has rules.
-    plan.repeatsSearch =
-      plan.commands.count > (rows.target.isView ? 1 : 0)
-      && !rules.contains { attachment in
-        attachment.rule.map { analyzer.planner.image.isFormerRule(attachment.id, $0) } == true
-      }
+    plan.repeatsSearch = plan.commands.count > (rows.target.isView ? 1 : 0) && !hasFormerRule
     return plan
   }
 
   private func plan(
     volatileColumns: Set<Int>, needsRowNames: Bool = false,
-    source: (_ read: Set<Int>, _ namesRow: Bool) throws(SQLError) -> RulePlan.Rows
+    planRows: (inout RulePlan.Command, _ read: Set<Int>, _ namesRow: Bool) throws(SQLError) -> Void
   ) throws(SQLError) -> RulePlan {
     var plan = RulePlan(volatileColumns: volatileColumns)
     // Most writes need not know what their rules read.
@@ -106,8 +125,9 @@ struct RulePlanner {
     plan.conditionReads = conditions.mapValues(reads)
     for (rule, text, own) in commands {
       let both = [own, conditions[rule]].compactMap(\.self)
-      let rows = try source(Set(both.flatMap { reads($0).keys }), both.contains(where: \.namesRow))
-      plan.commands.append(.init(ruleID: rule, text: text, reads: reads(own), rows: rows))
+      var command = RulePlan.Command(ruleID: rule, text: text, reads: reads(own))
+      try planRows(&command, Set(both.flatMap { reads($0).keys }), both.contains(where: \.namesRow))
+      plan.commands.append(command)
     }
     return plan
   }

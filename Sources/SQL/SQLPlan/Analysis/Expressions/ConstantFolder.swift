@@ -19,7 +19,7 @@ enum ConstantFolder {
       return value
     }
     // `now`, `today` and so on depend on the transaction that runs the statement.
-    guard !isRelative(text), let context = session() else { return nil }
+    guard ClockLiteral(text, as: type) == nil, let context = session() else { return nil }
     do throws(SQLError) {
       return try TypeInput.parse(text, as: type, context: context)
     } catch {
@@ -32,15 +32,10 @@ enum ConstantFolder {
   /// The value of a literal whose times of day all have their offsets. The offset of any other depends on the date.
   private static func valueWithOffsets(_ text: String, _ type: SQLType) -> StoredValue? {
     let other = ConversionContext(timeZone: TimeZoneRule(offsetSeconds: 3_600), dateOrder: .dayMonthYear)
-    guard !isRelative(text), let value = try? TypeInput.parse(text, as: type, context: .standard),
+    guard ClockLiteral(text, as: .timestamp) == nil, let value = try? TypeInput.parse(text, as: type, context: .standard),
       value == (try? TypeInput.parse(text, as: type, context: other))
     else { return nil }
     return value
-  }
-
-  private static func isRelative(_ text: String) -> Bool {
-    let lowered = text.lowercased()
-    return ["now", "today", "tomorrow", "yesterday"].contains { lowered.contains($0) }
   }
 
   /// Casts a constant from one type to another.

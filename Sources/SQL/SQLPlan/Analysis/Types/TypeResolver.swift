@@ -236,6 +236,7 @@ struct TypeResolver: AnalyzerPart {
     let read = target.oid == SQLType.interval.oid ? target : target.base
     if analyzer.isInOwnText, mysql == nil {
       analyzer.readLiterals?.append(Analyzer.Literal(text: literal, type: read, location: location))
+      if let clock = ClockLiteral(literal, as: read) { analyzer.dependencies.clockLiteral = clock }
     }
     if analyzer.resolvedNames != nil { noteObjects(in: literal, of: target) }
     if target.isRegistered, let name = try registeredConstant(literal, target, at: location) {

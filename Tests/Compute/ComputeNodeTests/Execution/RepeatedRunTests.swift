@@ -1,0 +1,46 @@
+import EventLoop
+import Execution
+import SQLTypes
+import SessionModel
+import Testing
+
+@Suite(.stopsClusters) @LoopActor struct RepeatedRunTests {
+  @Test func `A batch that is undone leaves no gap in its sequences`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence down increment -10")
+    try await cluster.run("create table t (id serial, step int default nextval('down'), n int unique)")
+    let insert = try await cluster.session.parse(
+      "insert into t (n) values ($1) on conflict do nothing", parameterTypes: [])
+    let runs: [[StoredValue]] = [[.integer(1)], [.integer(1)], [.integer(2)]]
+    #expect(try await cluster.session.executeTogether(insert, runs: runs) == nil)
+    for run in runs { _ = try await cluster.session.execute(insert, parameters: run, endsTransaction: true) }
+    #expect(try await cluster.query("select id, step from t order by n") == [["1", "-1"], ["3", "-21"]])
+  }
+
+  @Test func `The literal now is the time of its own transaction`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (literal timestamptz, called timestamptz default now())")
+    try await cluster.run("insert into t values ('now')")
+    #expect(try await cluster.query("select literal = called from t") == [["t"]])
+  }
+
+  @Test func `Values that PostgreSQL would compute less often cause one warning`() async throws {
+    let cluster = try await SQLCluster()
+    let cases: [(sql: String, warnings: Int)] = [
+      ("create table t (id serial, day date)", 0), ("select 'today'::date", 0),
+      ("prepare p as insert into t (day) values ('today')", 0), ("execute p", 1), ("execute p", 0),
+      ("prepare word as select 'today'", 0), ("execute word", 0),
+      ("create function f() returns date language plpgsql as $$ begin return 'today'::date; end $$", 0),
+      ("select f(), f()", 1), ("select f()", 0),
+      ("create procedure g() language plpgsql as $$ begin update t set day = 'tomorrow'; end $$", 0),
+      ("call g()", 1), ("do $$ begin update t set day = 'today'; end $$", 0),
+      ("create rule r as on update to t where old.id = 1 do instead nothing", 0),
+      ("update t set id = nextval('t_id_seq')", 0), ("update t set id = (select nextval('t_id_seq') + id)", 1),
+    ]
+    for (sql, warnings) in cases {
+      let known = cluster.client.notices.count
+      _ = try await cluster.query(sql)
+      #expect(cluster.client.notices.count - known == warnings, "\(sql)")
+    }
+  }
+}
