@@ -121,7 +121,10 @@ struct RuleCommand {
     try await rules.outer?.computeRows(reading: withCondition(reads), of: rules.plan.table)
     let rows = try await rows(reading: reads)
     // A search may compute one value for both the condition and the command.
-    let counts = if case .found = command.rows, rules.plan.rules.conditionValues[rule.id] == nil { withCondition(reads) } else { reads }
+    let counts =
+      if case .found = command.rows, rules.plan.rules.conditionValues[rule.id] == nil { withCondition(reads) } else {
+        reads
+      }
     try await refuseVarying(rules.varyingColumns(counts).filter { counts[$0] != 1 }, in: rows, reading: reads)
     return rows
   }

@@ -32,7 +32,8 @@ enum ConstantFolder {
   /// The value of a literal whose times of day all have their offsets. The offset of any other depends on the date.
   private static func valueWithOffsets(_ text: String, _ type: SQLType) -> StoredValue? {
     let other = ConversionContext(timeZone: TimeZoneRule(offsetSeconds: 3_600), dateOrder: .dayMonthYear)
-    guard ClockLiteral(text, as: .timestamp) == nil, let value = try? TypeInput.parse(text, as: type, context: .standard),
+    guard ClockLiteral(text, as: .timestamp) == nil,
+      let value = try? TypeInput.parse(text, as: type, context: .standard),
       value == (try? TypeInput.parse(text, as: type, context: other))
     else { return nil }
     return value
