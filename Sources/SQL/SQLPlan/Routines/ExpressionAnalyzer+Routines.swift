@@ -337,7 +337,9 @@ extension ExpressionAnalyzer {
         { () throws(SQLError) in
           analyzer.variables?.isBound = function.isBound
           return try inStoredText { () throws(SQLError) in
-            try typing.coerce(analyze(expression, Scope(parent: nil)), to: call.result, .assignment)
+            let value = try analyze(expression, Scope(parent: nil))
+            if domains.has(value, call.result) { return value }
+            return try typing.coerce(value, to: call.result, .assignment)
           }
         }),
       !value.hasSubquery, !value.callsRoutine, function.volatility == .volatile || !value.isVolatile

@@ -57,7 +57,9 @@ extension Planner {
     else { return nil }
     let declaredType = analyzer.mysql == nil ? nil : analyzer.typing.assignedType(of: value)
     if analyzer.mysql != nil { value = SkippedOperands(analyzer: analyzer).guarded(analyzer.typing.unrounded(value)) }
-    if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo {
+    if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo,
+      !analyzer.domains.has(value, target)
+    {
       let hasCast = analyzer.typing.canCoerce(value.type, target, .assignment)
       value = try analyzer.typing.coerce(
         hasCast ? value : analyzer.typing.cast(analyzer.typing.cast(value, to: .text, at: -1), to: target.base, at: -1),

@@ -90,6 +90,14 @@ CREATE FUNCTION amounts(int) RETURNS SETOF amount LANGUAGE plpgsql AS $$ BEGIN R
 SELECT kind(n), kind(n::int), kind(ns), kind(l), less(n, 1), pg_typeof(less(n, 1)), pg_typeof(a) FROM stock, amounts(1) a;
 --> [kind text | kind text | kind text | kind text | less int4 | pg_typeof regtype | pg_typeof regtype]
 --> amount | integer | amount[] | label | 5 | amount | amount
+CREATE FUNCTION same(anyelement) RETURNS anyelement LANGUAGE plpgsql AS $$ BEGIN RETURN $1; END $$;
+--> CREATE FUNCTION
+CREATE FUNCTION place(joined) RETURNS int LANGUAGE sql AS $$ SELECT $1.k $$;
+--> CREATE FUNCTION
+SELECT same(n), place(joined) FROM joined;
+--> [same int4 | place int4]
+--> 5 | 1
+--> NULL | 2
 SELECT less(n, 9) FROM stock;
 --> ERROR 23514: value for domain amount violates check constraint "amount_check"
 SELECT amounts(0);

@@ -55,7 +55,7 @@ struct TypeResolver: AnalyzerPart {
     if source.composite != nil, source.oid == SQLType.record.oid || target.oid == SQLType.record.oid {
       // PL/pgSQL assigns rows by position.
       if context != .assignment, let row = analyzer.row(expression, asAncestor: target) { return row }
-      if target.oid == SQLType.record.oid, target.definition == nil || target.hasFields(of: source) {
+      if target.oid == SQLType.record.oid, target.definition == nil || target.takesRows(of: source) {
         guard context == .explicit, target.composite?.relationOID != nil else { return expression }
         return call(Self.rowFunction, [expression], target, .inline("$1"))
       }

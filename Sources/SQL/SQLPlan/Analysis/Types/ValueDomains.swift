@@ -189,6 +189,11 @@ struct ValueDomains: AnalyzerPart {
     return recursive
   }
 
+  /// Whether the value is known to have this domain. It is then not checked again, so an outer join's NULL passes.
+  func has(_ value: TypedExpression, _ domain: SQLType) -> Bool {
+    domain.hasDomain && areMarked && type(of: value).oid == domain.oid
+  }
+
   /// The oid that `pg_typeof` returns; nil if it is that of the value's own type.
   func shownOID(of value: TypedExpression, at location: SourceLocation) throws(SQLError) -> UInt32? {
     if request(for: [value]), case let declared = type(of: value), declared.hasDomain { return declared.oid }
@@ -218,6 +223,14 @@ extension TypedExpression {
 extension SQLType {
   /// Whether it is a domain or an array of one.
   var hasDomain: Bool { definition?.domain != nil }
+
+  /// Like `hasFields`. A relation's own rows have the base types of its domains, but need no checks.
+  func takesRows(of other: SQLType) -> Bool {
+    guard let own = composite, let others = other.composite, own.relationOID != nil,
+      own.relationOID == others.relationOID
+    else { return hasFields(of: other) }
+    return own.attributes.elementsEqual(others.attributes) { $0.type.plain.hasFields(of: $1.type.plain) }
+  }
 
   /// The type without its own domain and that of its elements.
   package var plain: SQLType { withoutDomain.ofBaseElements }
