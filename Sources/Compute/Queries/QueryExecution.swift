@@ -273,10 +273,17 @@ package struct QueryExecution {
         requests[requests.count - 1].append(encoded(fragment, values))
       }
     }
+    if shared != nil, let displaced = DisplacedRows(self, scope) { try await displaced.hide(in: &requests) }
+    return try await readers(requests, on: groups.map { $0[0].shardID }, at: snapshot, scope)
+  }
+
+  func readers(
+    _ requests: [[ShardFragment]], on shards: [ShardID], at snapshot: ClusterSnapshot?, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> [ShardReader] {
     var readers: [ShardReader] = []
     do throws(AttemptFailure) {
-      for (group, fragments) in zip(groups, requests) {
-        readers.append(try start(fragments, on: group[0].shardID, at: snapshot, scope))
+      for (shard, fragments) in zip(shards, requests) {
+        readers.append(try start(fragments, on: shard, at: snapshot, scope))
       }
       var staleIndex: UInt64?
       for reader in readers {

@@ -99,7 +99,7 @@ private struct ShortPath {
     return routes.route(of: bound, for: values, keeps: isUsual)
   }
 
-  /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot.
+  /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot, and later ones may have `DisplacedRows`.
   private func queries(locking: Bool) -> ShortQueries? {
     if runner.shortQueries.execution.isReadAtOnce != session.dialect.sendsWholeResults {
       var queries = runner.queries
@@ -109,7 +109,7 @@ private struct ShortPath {
     guard let block = session.transaction, let shared = block.snapshotOfQueries else { return runner.shortQueries }
     var queries = runner.shortQueries.execution
     (queries.locksGaps, queries.shared) = locking ? (block.mayLockGaps, nil) : (false, shared.snapshot)
-    return locking || queries.shared != nil ? ShortQueries(queries) : nil
+    return locking || queries.shared != nil && block.writtenPieces.pieces.isEmpty ? ShortQueries(queries) : nil
   }
 
   /// A query without tables, such as those by which pools test their connections.

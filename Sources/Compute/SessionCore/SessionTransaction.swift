@@ -72,7 +72,9 @@ package final class SessionTransaction {
     return shared
   }
   private var usedQuerySnapshot: SharedSnapshot?
-  package var hasAnySnapshot: Bool { snapshot != nil || usedQuerySnapshot?.snapshot != nil }
+  package var writtenPieces = WrittenPieces()
+  package var hasQuerySnapshot: Bool { usedQuerySnapshot?.snapshot != nil }
+  package var hasAnySnapshot: Bool { snapshot != nil || hasQuerySnapshot }
   /// Whether it takes the locks of `QueryPlan.readLocks`.
   package var mayLockReads: Bool { !isRepeatableRead && !readsNewest }
   package var mayLockGaps: Bool { writesNewest && !readsNewest }
@@ -236,13 +238,14 @@ package final class SessionTransaction {
   /// The changes since a savepoint are undone.
   package func returned(to savepoint: Savepoint, _ saved: Saved) {
     watches.rolledBack(toSavepoint: savepoint.number)
+    writtenPieces.forgetChecks()
     machine.finishRollback(to: savepoint)
     (lockedTablets, references, pending) = ([], saved.references, saved.pending)
   }
 
   /// Returns the shards that must roll back.
   package func abort() -> [ShardID] {
-    (lockedTablets, epochs) = ([], [:])
+    (lockedTablets, epochs, writtenPieces) = ([], [:], WrittenPieces())
     return machine.abort()
   }
 

@@ -218,7 +218,11 @@ package struct ShardWrites {
       var (writes, locksRows) = (transaction.redefines(chunk.fragments), false)
       for place in chunk.fragments.indices where chunk.fragments[place].isWrite {
         let kind = chunk.fragments[place].kind
-        if kind.changesNothing { locksRows = true }
+        if kind.changesNothing {
+          locksRows = true
+        } else if transaction.hasQuerySnapshot {
+          transaction.writtenPieces.noteWrite(to: chunk.fragments[place].tablets[0].id, session.image)
+        }
         if !kind.changesNothing || kind.locksTablet { writes = true }
       }
       transaction.send(writes ? .writes : .holds, to: chunk.shardID, locksRows: locksRows)

@@ -56,6 +56,14 @@ package struct ShardFragment: Sendable, Equatable {
     package var inserts: Bool { self == .insert || self == .insertOrSkip || self == .upsert }
   }
 
+  /// Keys of a tablet's rows, as blobs. For rows without a key, texts name the commits that may have moved them.
+  package enum KeyList: Sendable {
+    /// The keys that commits after the snapshot have removed.
+    case removed
+    /// The keys of the rows that the transaction has changed.
+    case written
+  }
+
   package let kind: Kind
   /// A write changes only the first tablet.
   package var tablets: [Tablet]
@@ -77,7 +85,10 @@ package struct ShardFragment: Sendable, Equatable {
   /// What to do if one of them is not free.
   package var lockWait = LockWait.block
   /// The rows that SKIP LOCKED leaves out. A compute node may list some, and the engine adds its own.
+  /// Without SKIP LOCKED: keys of `KeyList.removed` whose rows the snapshot must not show.
   package var heldRows: HeldRows?
+  /// A query of one tablet returns this list instead of running `sql`.
+  package var keyList: KeyList?
   /// Set if its statement uses several partitions, one after another. It fails with 40001 if a row that it would have found
   /// at this moment has gone to another partition since.
   package var beganAt: Timestamp?
@@ -146,7 +157,7 @@ extension UnsafePointer<ShardFragment> {
       && pointee.parameterRows == other.pointee.parameterRows && pointee.isWrite == other.pointee.isWrite
       && pointee.locking == other.pointee.locking
       && pointee.unchangedStrength == other.pointee.unchangedStrength && pointee.rowLocks == other.pointee.rowLocks
-      && pointee.lockWait == other.pointee.lockWait
+      && pointee.lockWait == other.pointee.lockWait && pointee.keyList == other.pointee.keyList
       && pointee.heldRows == other.pointee.heldRows && pointee.beganAt == other.pointee.beganAt
       && pointee.movesRows == other.pointee.movesRows && pointee.leavesPartition == other.pointee.leavesPartition
       && pointee.indexedColumns == other.pointee.indexedColumns
@@ -168,9 +179,19 @@ package final class HeldRows: Sendable, Equatable {
     (self.listed, self.isLocked) = (listed, isLocked)
   }
 
+  /// The element of `listed` for a row.
+  package static func entry(_ tablet: TabletID, _ key: [UInt8]) -> [UInt8] {
+    RowCodec.encode([.integer(Int64(bitPattern: tablet.rawValue))]) + key
+  }
+
   package func contains(_ tablet: TabletID, _ key: [UInt8]) -> Bool {
-    isLocked(tablet, key)
-      || !listed.isEmpty && listed.contains(RowCodec.encode([.integer(Int64(bitPattern: tablet.rawValue))]) + key)
+    isLocked(tablet, key) || !listed.isEmpty && listed.contains(Self.entry(tablet, key))
+  }
+
+  /// In any order.
+  package func listedKeys(of tablet: TabletID) -> [[UInt8]] {
+    let prefix = Self.entry(tablet, [])
+    return listed.filter { $0.starts(with: prefix) }.map { Array($0.dropFirst(prefix.count)) }
   }
 
   package static func == (left: HeldRows, right: HeldRows) -> Bool { left === right }

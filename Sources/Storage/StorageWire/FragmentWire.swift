@@ -35,6 +35,7 @@ extension ShardFragment {
         keyColumns: $0.keyColumns.map(Int.init))
     }
     lockWait = LockWait(wire: wire.lockWait)
+    if wire.keyList != .unspecified { keyList = wire.keyList == .removed ? .removed : .written }
     if !wire.skippedRows.isEmpty { heldRows = HeldRows(listed: Set(wire.skippedRows.map { Array($0) })) }
     if let strength = RowLockStrength(wire: wire.unchangedStrength) { unchangedStrength = strength }
   }
@@ -71,6 +72,7 @@ extension ShardFragment {
       }
       if let advisoryLock { $0.advisoryLock = advisoryLock.wire }
       if lockWait != .block { $0.lockWait = lockWait.wire }
+      if let keyList { $0.keyList = keyList == .removed ? .removed : .written }
       if let heldRows { $0.skippedRows = heldRows.listed.map { Data($0) } }
       if unchangedStrength != .noKeyUpdate { $0.unchangedStrength = unchangedStrength.wire }
       $0.setFlagsBeforeKinds(of: self)

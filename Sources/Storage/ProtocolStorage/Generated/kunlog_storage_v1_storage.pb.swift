@@ -25,6 +25,48 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
+package nonisolated enum Kunlog_Storage_V1_KeyList: SwiftProtobuf.Enum, Swift.CaseIterable {
+  package typealias RawValue = Int
+  case unspecified // = 0
+
+  /// The keys that commits after the snapshot have removed.
+  case removed // = 1
+
+  /// The keys of the rows that the transaction has changed.
+  case written // = 2
+  case UNRECOGNIZED(Int)
+
+  package init() {
+    self = .unspecified
+  }
+
+  package init?(rawValue: Int) {
+    switch rawValue {
+    case 0: self = .unspecified
+    case 1: self = .removed
+    case 2: self = .written
+    default: self = .UNRECOGNIZED(rawValue)
+    }
+  }
+
+  package var rawValue: Int {
+    switch self {
+    case .unspecified: return 0
+    case .removed: return 1
+    case .written: return 2
+    case .UNRECOGNIZED(let i): return i
+    }
+  }
+
+  // The compiler won't synthesize support with the UNRECOGNIZED case.
+  package static let allCases: [Kunlog_Storage_V1_KeyList] = [
+    .unspecified,
+    .removed,
+    .written,
+  ]
+
+}
+
 package nonisolated enum Kunlog_Storage_V1_FragmentKind: SwiftProtobuf.Enum, Swift.CaseIterable {
   package typealias RawValue = Int
 
@@ -507,9 +549,16 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   package mutating func clearLabel() {_uniqueStorage()._label = nil}
 
   /// Further rows that SKIP LOCKED leaves out. Each is encoded like a row: a tablet's id, then a row key. Older nodes ignore them.
+  /// Without SKIP LOCKED: keys of KEY_LIST_REMOVED whose rows the query's snapshot must not show.
   package var skippedRows: [Data] {
     get {_storage._skippedRows}
     set {_uniqueStorage()._skippedRows = newValue}
+  }
+
+  /// A query of one tablet returns this list instead of running `sql`. Since feature level 27.
+  package var keyList: Kunlog_Storage_V1_KeyList {
+    get {_storage._keyList}
+    set {_uniqueStorage()._keyList = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -2259,6 +2308,10 @@ package nonisolated struct Kunlog_Storage_V1_VacuumResponse: Sendable {
 
 fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
 
+nonisolated extension Kunlog_Storage_V1_KeyList: SwiftProtobuf._ProtoNameProviding {
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0KEY_LIST_UNSPECIFIED\0\u{1}KEY_LIST_REMOVED\0\u{1}KEY_LIST_WRITTEN\0")
+}
+
 nonisolated extension Kunlog_Storage_V1_FragmentKind: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0FRAGMENT_KIND_UNSPECIFIED\0\u{1}FRAGMENT_KIND_QUERY\0\u{1}FRAGMENT_KIND_CHANGE\0\u{1}FRAGMENT_KIND_INSERT\0\u{1}FRAGMENT_KIND_INSERT_OR_SKIP\0\u{1}FRAGMENT_KIND_UPSERT\0\u{1}FRAGMENT_KIND_ROW_LOCKS\0\u{1}FRAGMENT_KIND_VALUE_LOCKS\0\u{1}FRAGMENT_KIND_TABLET_LOCK\0\u{1}FRAGMENT_KIND_LOCK_AGAINST_WRITES\0")
 }
@@ -2341,7 +2394,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0\u{3}skipped_rows\0\u{4}\u{4}locks_search\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0\u{3}skipped_rows\0\u{4}\u{4}locks_search\0\u{3}key_list\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2372,6 +2425,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _keyParameters: [UInt32] = []
     var _label: Kunlog_Storage_V1_ChangeLabel? = nil
     var _skippedRows: [Data] = []
+    var _keyList: Kunlog_Storage_V1_KeyList = .unspecified
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2410,6 +2464,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _keyParameters = source._keyParameters
       _label = source._label
       _skippedRows = source._skippedRows
+      _keyList = source._keyList
     }
   }
 
@@ -2456,6 +2511,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 35: try { try decoder.decodeSingularBoolField(value: &_storage._leavesPartition) }()
         case 36: try { try decoder.decodeRepeatedBytesField(value: &_storage._skippedRows) }()
         case 40: try { try decoder.decodeSingularBoolField(value: &_storage._locksSearch) }()
+        case 41: try { try decoder.decodeSingularEnumField(value: &_storage._keyList) }()
         default: break
         }
       }
@@ -2552,6 +2608,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._locksSearch != false {
         try visitor.visitSingularBoolField(value: _storage._locksSearch, fieldNumber: 40)
       }
+      if _storage._keyList != .unspecified {
+        try visitor.visitSingularEnumField(value: _storage._keyList, fieldNumber: 41)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2589,6 +2648,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._keyParameters != rhs_storage._keyParameters {return false}
         if _storage._label != rhs_storage._label {return false}
         if _storage._skippedRows != rhs_storage._skippedRows {return false}
+        if _storage._keyList != rhs_storage._keyList {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -79,6 +79,19 @@ final class EngineTransaction {
     return tablets.contains { !snapshot.covers(views[$0]?.writtenAfter ?? .zero) }
   }
 
+  /// Whether a view may have `displaced` rows.
+  private(set) var hasDisplacedRows = false
+
+  /// Makes the snapshot hide exactly the rows that the query lists.
+  func displaceRows(for query: ShardFragment) {
+    guard let snapshot, !readsNewest else { return }
+    hasDisplacedRows = true
+    for tablet in query.tabletIDs {
+      let names = query.heldRows?.listedKeys(of: tablet).map { TabletLocks.Row($0, .update).name } ?? []
+      (names.isEmpty ? views[tablet] : view(of: tablet))?.displace(Set(names), from: snapshot)
+    }
+  }
+
   /// The size of its changes that are not on the disk.
   var memoryBytes: Int { views.values.reduce(0) { $0 + $1.own.memoryBytes } }
 

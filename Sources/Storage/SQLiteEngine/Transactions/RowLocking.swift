@@ -10,6 +10,7 @@ import TabletSQL
 final class RowLocking: Sendable {
   typealias Row = TabletLocks.Row
   typealias RowKey = TabletLocks.RowKey
+  typealias Identity = (kind: ChangeFormat.Kind, name: Int, old: RowKey?, new: RowKey?)
 
   /// The places of a change's values. A caller that keeps it saves two allocations for each changeset.
   final class Places {
@@ -24,7 +25,7 @@ final class RowLocking: Sendable {
   /// Whether SQLite numbers the rows, because the table has no primary key.
   let hasHiddenKey: Bool
 
-  var hasUniqueIndexes: Bool { !uniqueIndexes.isEmpty }
+  var hasOnlyPrimaryKey: Bool { !hasHiddenKey && uniqueIndexes.isEmpty }
 
   /// Inputs of unique indexes that have several: if one of them changes, the recorder notes the others too.
   var columnGroups: [[Int]] { uniqueIndexes.map(\.inputs).filter { $0.count > 1 } }
@@ -124,6 +125,26 @@ final class RowLocking: Sendable {
       }
     }
     return names.map { Row($0, .update) }
+  }
+
+  /// For each change: the name of its row, and the key that identifies the row in any piece, before and after the change.
+  /// A key is nil if there is no row, or if the change lacks its columns.
+  ///
+  /// - Parameter indexName: that of `identifyingIndex`.
+  func identities(in changeset: [UInt8], indexName: String?) throws(ChangeReader.Failure) -> [Identity] {
+    let index = uniqueIndexes.first { $0.id == indexName.flatMap(TabletSchema.indexID) }
+    var found: [Identity] = []
+    try Self.read(changeset) { kind, bytes, first, new in
+      func identity(_ row: [Range<Int>]) -> RowKey? {
+        guard (index?.inputs ?? key).allSatisfy(row.indices.contains) else { return nil }
+        if let index { return name(of: index, row, bytes) }
+        return hasHiddenKey ? nil : key.flatMap { bytes[row[$0]] }
+      }
+      let last = kind == .update ? zip(first, new).map { bytes[$1.lowerBound] == ChangeFormat.unchangedTag ? $0 : $1 } : first
+      found.append(
+        (kind, lock(of: first, bytes, .update).name, kind == .insert ? nil : identity(first), kind == .delete ? nil : identity(last)))
+    }
+    return found
   }
 
   /// Passes each change: its kind, the bytes, and the places of the values in its first and second row.

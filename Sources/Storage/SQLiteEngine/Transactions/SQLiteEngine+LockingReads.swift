@@ -138,11 +138,15 @@ extension SQLiteEngine {
     }
   }
 
-  /// `read`, without the rows that SKIP LOCKED leaves out.
+  /// `read`, without the fragment's `heldRows`.
   func readFreeRows(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
     throws(EngineFailure) -> FragmentProgress
   {
-    guard fragment.lockWait == .skipLocked else { return try read(fragment, transaction, session) }
+    guard fragment.lockWait == .skipLocked else {
+      if let list = fragment.keyList { return try KeyLists(fragment, transaction, self).start(list) }
+      if fragment.heldRows != nil || transaction.hasDisplacedRows { transaction.displaceRows(for: fragment) }
+      return try read(fragment, transaction, session)
+    }
     var (fragment, wanted) = (fragment, fragment.rowLocks.map { (fragment.tablets[$0.tablet].id, $0.strength) })
     // The compute node will lock some of the rows.
     if wanted.isEmpty { wanted = fragment.tabletIDs.map { ($0, fragment.unchangedStrength) } }

@@ -13,6 +13,8 @@ struct UniqueIndex: Sendable {
   /// Begins names that are neither of rows nor of index values.
   static let noValue: RowKey = [tag + 1]
 
+  /// nil for the primary key.
+  let id: ObjectID?
   private let prefix: RowKey
   private let collations: [String]
   /// Indexes of all columns that decide about a row's value in it, also those of its expressions and its condition.
@@ -29,7 +31,8 @@ struct UniqueIndex: Sendable {
   /// - Parameter sql: its CREATE INDEX; empty if it belongs to a key in CREATE TABLE.
   init(_ name: String, sql: String, of table: String, _ names: [String], _ database: SQLiteDatabase) throws(SQLiteError)
   {
-    let number = TabletSchema.indexID(name)?.rawValue ?? 0
+    id = TabletSchema.indexID(name)
+    let number = id?.rawValue ?? 0
     prefix = [Self.tag] + (0..<4).map { UInt8(truncatingIfNeeded: number >> ($0 * 8)) }
     let parts = try database.prepare("SELECT cid, coll FROM pragma_index_xinfo('\(name)') WHERE key = 1 ORDER BY seqno")
       .all()

@@ -1,5 +1,6 @@
 import Coordination
 import EventLoop
+import SQLTypes
 import StorageEngine
 
 /// The work that brings a view's fork up to date.
@@ -10,14 +11,14 @@ struct ForkUpdate: Sendable {
   private let definitions: [TabletRedefinition]
   private let dropsConstraints: Bool
   private let keepsIdentity: Bool
-  /// See `TabletView.overtaken`.
-  private let overtaken: Set<Int>
+  /// See `TabletView.newerRows`.
+  private let newerRows: Set<Int>
 
   @LoopActor
   init(_ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction) {
     (steps, definitions, dropsConstraints) = (update.steps, view.own.definitions, update.dropsConstraints)
     keepsIdentity = update.keepsIdentity
-    overtaken = view.overtaken?.snapshot == transaction.snapshot ? view.overtaken?.rows ?? [] : []
+    newerRows = view.newerRows(than: transaction.snapshot)
     isSmall =
       definitions.isEmpty && !update.dropsConstraints && update.steps.allSatisfy { $0.changes.inMemory != nil }
       && update.steps.reduce(0) { $0 + $1.changes.count } <= SQLiteEngine.briefChangeBytes
@@ -31,12 +32,12 @@ struct ForkUpdate: Sendable {
         try connection.dropConstraints(except: keepsIdentity ? connection.identifyingIndex() : nil)
       }
       let applier = try ChangeApplier(connection, allowsAddedColumns: true)
-      var kept = overtaken
+      var undo = PartialUndo(kept: newerRows, renumbers: dropsConstraints)
       for step in steps {
         if !step.isUndone {
           try applier.apply(step.changes)
-        } else if step.isForeign, !kept.isEmpty {
-          try applier.undo(step.changes, keeping: &kept, on: connection)
+        } else if step.isForeign, !newerRows.isEmpty {
+          try undo.apply(step.changes, by: applier, on: connection)
         } else {
           for piece in try step.changes.pieces().reversed() {
             try applier.apply(piece.inverse(in: connection.tablet))
@@ -47,16 +48,36 @@ struct ForkUpdate: Sendable {
   }
 }
 
-extension ChangeApplier {
-  /// Undoes a commit, except for changes of the kept rows, by the keys that are still unique. What those changes touch is kept too, so that
-  /// earlier ones still fit.
-  fileprivate func undo(_ commit: LargeBytes, keeping kept: inout Set<Int>, on connection: TabletConnection)
+/// Undoes commits, the newest first, except for changes of the kept rows, by the keys that are still unique. What those changes touch is
+/// kept too, so that earlier ones still fit.
+private struct PartialUndo {
+  /// More than any hidden key.
+  private static let step: Int64 = 1 << 44
+
+  var kept: Set<Int>
+  /// A kept row may have reused the hidden key of a deleted row. In a fork that is never written, that row returns with another key.
+  let renumbers: Bool
+  /// What is added to such keys, by `Row.name`.
+  var distances: [Int: Int64] = [:]
+
+  mutating func apply(_ commit: LargeBytes, by applier: ChangeApplier, on connection: TabletConnection)
     throws(EngineFailure)
   {
     for piece in try commit.pieces().reversed() {
-      for change in try piece.inverse(in: connection.tablet).pieces(ofBytes: 1) {
-        let names = try connection.locks(of: change).rows.map(\.name)
-        if kept.isDisjoint(with: names) { try apply(change) } else { kept.formUnion(names) }
+      for var change in try piece.inverse(in: connection.tablet).pieces(ofBytes: 1) {
+        var (rows, insertedKey) = try connection.locks(of: change)
+        if renumbers, insertedKey > 0, kept.contains(rows[0].name) { distances[rows[0].name, default: 0] &-= Self.step }
+        if let distance = rows.compactMap({ distances[$0.name] }).first {
+          let bytes = try change.loaded()
+          do throws(ChangeReader.Failure) {
+            change = LargeBytes(try RowLocking.renumbered(bytes, 1...Self.step, by: distance))
+          } catch {
+            throw .damagedChanges(error, connection.tablet)
+          }
+          rows = try connection.locks(of: change).rows
+        }
+        let names = rows.map(\.name)
+        if kept.isDisjoint(with: names) { try applier.apply(change) } else { kept.formUnion(names) }
       }
     }
   }

@@ -156,15 +156,15 @@ extension SQLiteEngine {
       let later = try await changedAfterSnapshot(history(of: tablet), transaction)
     else { return }
     let changes = view.own[start..<view.own.mark]
-    let (rows, hasUniqueIndexes) = try await withLocking(of: tablet, changeBytes: changes.count) {
+    let (rows, hasOnlyPrimaryKey) = try await withLocking(of: tablet, changeBytes: changes.count) {
       (connection) throws(EngineFailure) in
       var names: Set<Int> = []
       for piece in try changes.pieces() {
         names.formUnion(try connection.locks(of: piece).rows.lazy.filter(later.conflicts).map(\.name))
       }
-      return (names, try connection.rowLocking().hasUniqueIndexes)
+      return (names, try connection.rowLocking().hasOnlyPrimaryKey)
     }
-    view.hasUniqueIndexes = hasUniqueIndexes
+    view.hasOnlyPrimaryKey = hasOnlyPrimaryKey
     view.overtake(rows, of: snapshot)
   }
 

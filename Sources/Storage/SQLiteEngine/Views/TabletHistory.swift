@@ -52,6 +52,8 @@ final class TabletHistory {
     fileprivate let appliedAt = Loop.roughlyNow
     /// Read from the changes when they are first needed.
     var rows: ChangedRows?
+    /// Set once `KeyLists` has found that it removes no key.
+    var keepsKeys = false
 
     /// In memory.
     fileprivate let sizeBytes: Int

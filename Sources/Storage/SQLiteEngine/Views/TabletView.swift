@@ -77,8 +77,10 @@ final class TabletView {
   /// The rows that it has written although they had changed since a snapshot, by `Row.name`, among its changes up to the
   /// mark. That snapshot shows them as it has written them.
   private(set) var overtaken: (snapshot: Moment, mark: Int, rows: Set<Int>)?
-  /// Known once `overtaken` is.
-  var hasUniqueIndexes = false
+  /// The keys that have left this piece since a snapshot, and that it has written in another piece, by `Row.name`.
+  private var displaced: (snapshot: Moment, rows: Set<Int>)?
+  /// Whether the primary key is the table's only unique value. Known once `overtaken` is.
+  var hasOnlyPrimaryKey = false
   /// See `TabletHistory.Commit`.
   var movedRows: [Int: RowMove] = [:]
   /// What was changed after a snapshot, by the commits up to a sequence number.
@@ -138,7 +140,7 @@ final class TabletView {
       let fork = Fork(tablet: history.tablet, schema: history.schema, file: copy ?? PageFile(version))
       let isAltered = snapshot?.covers(history.alteredSince) == false
       // An own row may have a unique value that another row still has in the snapshot.
-      let mayRepeatValues = hasUniqueIndexes && overtaken?.snapshot == snapshot && overtaken?.rows.isEmpty == false
+      let mayRepeatValues = !later.isEmpty && !hasOnlyPrimaryKey && !newerRows(than: snapshot).isEmpty
       let dropsConstraints = !isWritten && !later.isEmpty && (isAltered || mayRepeatValues)
       let origin = (dropsConstraints ? PageFile.newStamp() : history.schema, definitionIndex)
       found = Update(
@@ -237,6 +239,19 @@ final class TabletView {
     let known = overtaken?.snapshot == snapshot ? overtaken!.rows : []
     if !rows.isSubset(of: known) { (past, earlier) = (nil, nil) }
     overtaken = (snapshot, own.mark, known.union(rows))
+  }
+
+  /// Sets `displaced`.
+  func displace(_ rows: Set<Int>, from snapshot: Moment) {
+    guard rows != (displaced?.snapshot == snapshot ? displaced?.rows ?? [] : []) else { return }
+    (displaced, past, earlier) = ((snapshot, rows), nil, nil)
+  }
+
+  /// The rows whose commits are not undone for this snapshot.
+  func newerRows(than snapshot: Moment?) -> Set<Int> {
+    let own = overtaken?.snapshot == snapshot ? overtaken?.rows ?? [] : []
+    guard let displaced, displaced.snapshot == snapshot else { return own }
+    return own.union(displaced.rows)
   }
 
   /// The table is altered when a statement needs it.

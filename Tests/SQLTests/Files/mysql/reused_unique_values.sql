@@ -41,10 +41,6 @@ SELECT * FROM badge;
 --> [number int | mail text]
 --> 1 | b
 --> 2 | b
--- differs in pieces: without a primary key, the new row replaces another row of the snapshot
---< [number int | mail text]
---< 1 | a
---< 1 | b
 COMMIT;
 --> OK
 SELECT * FROM person;
