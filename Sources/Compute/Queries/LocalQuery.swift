@@ -136,12 +136,12 @@ struct LocalQuery {
             try await run.next(maximumRows: batches.count, closesAtEnd: false)
           }
           var keys = rows.values[...]
-          while !keys.isEmpty { try await send(schedule.fetches(taking: &keys, of: batches)) }
+          while let batch = schedule.fetches(taking: &keys, of: batches) { try await send(batch) }
         }
       }
       try await failingAsync { () throws(SQLError) in for rows in try schedule.endRound() { try await load(rows) } }
     }
-    for input in inputs { if let sql = input.orderSQL { run.reorder(input.table, by: sql) } }
+    for input in inputs.indices { if let sql = schedule.orderSQL(of: input) { run.reorder(inputs[input].table, by: sql) } }
   }
 
   /// Sends one request to each shard. Both closures get the index of a fragment; `input` names it for EXPLAIN.

@@ -54,6 +54,8 @@ package struct FetchSchedule {
     var held: [Rows] = []
     /// The keys by which this round fetches it.
     var used: [Keys] = []
+    /// Set if it is fetched in batches: the fragments that have yet to get the present batch.
+    var unsent: ArraySlice<Fragment>?
   }
 
   private let inputs: [BoundInput]
@@ -128,10 +130,10 @@ package struct FetchSchedule {
   /// values by their bytes. A group of an island lies in one batch, because `JoinLinks` narrows groups only by their keys.
   private func batchedCount(_ link: Narrowing.Link, of input: Int) -> Int {
     let narrowing = inputs[input].narrowing
-    guard link.access <= .indexed, !link.hasOtherOrder, link.type.equalityCollation == link.type.sqliteCollation,
+    guard link.access <= .indexed, link.type.equalityCollation == link.type.sqliteCollation,
       inputs[input].origin != nil
     else { return 0 }
-    guard let own = narrowing.estimate else { return narrowing.filter ?? .scanned <= .indexed ? 0 : .max }
+    guard let own = narrowing.estimate else { return narrowing.filter == .unique ? 0 : .max }
     return Int(min(link.distinctValues * min(Self.rareShare, own.cost / own.tableRows), Double(Int32.max)))
   }
 
@@ -149,6 +151,11 @@ package struct FetchSchedule {
 
   /// Lets the next rounds fetch the inputs of one of the `LaterBranches`.
   package mutating func reach(branch: Int) { reachedBranches.insert(branch) }
+
+  /// The `orderSQL` that a fetched input needs. An island comes sorted, unless it comes in batches.
+  package func orderSQL(of input: Int) -> String? {
+    inputs[input].narrowing.isIsland && states[input].unsent == nil ? nil : inputs[input].orderSQL
+  }
 
   // MARK: Choosing
 
@@ -291,11 +298,11 @@ package struct FetchSchedule {
 
   /// Whether the first of these keys go in batches.
   private func isBatched(_ input: Int, _ usable: [Keys]) -> Bool {
-    guard let (link, keys) = usable.first, keys.count > 1, inputs[input].narrowing.prefix == nil || prefixRows == nil
+    guard let (link, keys) = usable.first, inputs[input].narrowing.prefix == nil || prefixRows == nil
     else { return false }
     let copies = copies(link, input)
-    return (!keys.isComplete || keys.sizeBytes * copies > KeySet.maximumBytes || leastBatches > 1)
-      && keys.count <= batchedCount(link, of: input) && keys.longestBytes * copies <= KeyBatches.maximumBytes
+    return (!keys.isComplete || keys.sizeBytes * copies > KeySet.maximumBytes || min(leastBatches, keys.count) > 1)
+      && keys.count <= batchedCount(link, of: input) && keys.longestBytes <= KeyBatches.maximumBytes
   }
 
   // MARK: Asking
@@ -356,12 +363,18 @@ package struct FetchSchedule {
     }
   }
 
-  /// The fetches for the next batch of these keys, which are rows of `batches.sql`. All earlier fetches must be answered.
-  package mutating func fetches(taking keys: inout ArraySlice<StoredValue>, of batches: KeyBatches) -> [Fetch] {
+  /// The next fetches for these keys, which are rows of `batches.sql`; nil if all are sent. All earlier fetches must be answered.
+  package mutating func fetches(taking keys: inout ArraySlice<StoredValue>, of batches: KeyBatches) -> [Fetch]? {
     let input = batches.input
-    states[input].used[0].keys = batches.take(from: &keys)
-    let used = states[input].used
-    let fragments = narrowed(inputs[input], by: used, searched: used.indices.map { $0 == 0 })
+    var unsent = states[input].unsent ?? []
+    if unsent.isEmpty {
+      guard !keys.isEmpty else { return nil }
+      states[input].used[0].keys = batches.take(from: &keys)
+      let used = states[input].used
+      unsent = narrowed(inputs[input], by: used, searched: used.indices.map { $0 == 0 })[...]
+    }
+    let fragments = unsent.prefix(batches.fragmentsAtOnce(for: states[input].used[0].keys))
+    states[input].unsent = unsent.dropFirst(fragments.count)
     round.insert(contentsOf: fragments.map { _ in (input, 0) }, at: 0)
     return fragments.map { Fetch(input: input, fragment: $0) }
   }

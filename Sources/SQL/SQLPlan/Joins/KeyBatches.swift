@@ -24,6 +24,11 @@ package struct KeyBatches {
       + "SELECT \(key) FROM k GROUP BY 1 ORDER BY 1"
   }
 
+  /// A single long key goes to a few fragments at a time.
+  func fragmentsAtOnce(for batch: KeySet) -> Int {
+    batch.count == 1 ? max(1, Self.maximumBytes / batch.sizeBytes) : .max
+  }
+
   /// Takes the next batch off some rows of `sql`.
   func take(from keys: inout ArraySlice<StoredValue>) -> KeySet {
     var (batch, encoded) = (KeySet(), [UInt8]())

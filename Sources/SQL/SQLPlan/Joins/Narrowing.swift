@@ -28,8 +28,6 @@ package struct Narrowing: Sendable {
     var access: Access
     /// The different values in the column.
     var distinctValues: Double
-    /// Whether the input is sorted in another order than `KeyBatches` would give it.
-    var hasOtherOrder = false
     /// Set if the column is a partition key.
     var partitioning: (tree: PartitionTree, column: Int)?
     /// The global indexes that begin with the column.

@@ -24,7 +24,7 @@ struct NarrowingPlanner {
     for input in inputs {
       var narrowing = own(input)
       for link in links where input.tables.contains(link.column.relation) && link.source.relation != input.relation {
-        if let planned = try plan(link, of: input) { narrowing.links.append(planned) }
+        if let planned = try plan(link) { narrowing.links.append(planned) }
       }
       all.append(narrowing)
     }
@@ -83,7 +83,7 @@ struct NarrowingPlanner {
     return estimates.indexes.contains { serves($0, linked) } ? .following : .scanned
   }
 
-  private func plan(_ link: JoinLinks.Link, of input: Input) throws(SQLError) -> Narrowing.Link? {
+  private func plan(_ link: JoinLinks.Link) throws(SQLError) -> Narrowing.Link? {
     let (id, index, inputs) = (link.column.relation, link.column.index, inputs + virtuals)
     guard case .table(let table) = rangeTable[id].source, let estimates = estimates(id),
       let source = inputs.firstIndex(where: { $0.relation == link.source.relation }),
@@ -95,11 +95,6 @@ struct NarrowingPlanner {
       source: source, sourceColumn: sourceColumn, sql: writer.key(try writer.column(id, index), column.type).plain,
       name: column.name, type: column.type, access: access(index, of: id, estimates),
       distinctValues: estimates.distinctValues(index))
-    if case .subquery(let island) = rangeTable[input.relation].source, let first = island.orderBy.first {
-      planned.hasOtherOrder =
-        Self.column(first.expression, of: id) != index || first.isDescending
-        || first.type.sqliteOrderCollation != column.type.sqliteCollation
-    }
     guard shards.image.isDivided(table) else { return planned }
     let sourceType = rangeTable[link.source.relation].columns[link.source.index].type
     let tree = PartitionTree(table.id, image: shards.image)

@@ -128,11 +128,15 @@ struct LocalPlanner {
       let number = ["rowid", "_rowid_", "oid"].first(where: { !entry.columns.map { $0.name.lowercased() }.contains($0) }
       )
     {
-      var local = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [id: .local(name)])
-      input.orderSQL =
-        "SELECT \(number) FROM \(name) AS r\(id) ORDER BY " + (try local.sortList(entry.scanOrder).plain)
+      input.orderSQL = try orderSQL(entry.scanOrder, id, name, number)
     }
     return (input, NarrowingPlanner.Input(relation: id, columns: columns, tables: [id]))
+  }
+
+  /// - Parameter number: the name of the row's number.
+  private func orderSQL(_ keys: [SortKey], _ id: Int, _ name: String, _ number: String) throws(SQLError) -> String {
+    var local = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [id: .local(name)])
+    return "SELECT \(number) FROM \(name) AS r\(id) ORDER BY " + (try local.sortList(keys).plain)
   }
 
   private func island(_ id: Int, _ name: String) throws(SQLError) -> (LocalInput, NarrowingPlanner.Input) {
@@ -152,9 +156,13 @@ struct LocalPlanner {
     writer.narrowedRelation = tables.first
     let text = try writer.query(written)
     let columns = Array(island.columns.indices)
-    let input = LocalInput(
+    var input = LocalInput(
       table: name, createSQL: createTable(name, id, columns), columnCount: columns.count,
       source: .tablets(shards.placement(colocation), writer.template(text, columnCount: columns.count)))
+    let order = island.orderBy.compactMap { key in
+      select.targets.firstIndex(of: key.expression).map { key.by(.column(relation: id, index: $0, key.type)) }
+    }
+    if getsKeys, colocation.drivers.isEmpty, !order.isEmpty { input.orderSQL = try orderSQL(order, id, name, "rowid") }
     return (input, NarrowingPlanner.Input(relation: id, columns: columns, tables: tables))
   }
 }

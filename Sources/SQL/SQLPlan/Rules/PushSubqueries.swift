@@ -13,10 +13,15 @@ struct PushSubqueries {
     if !order.isEmpty {
       wider.targets += order.map(\.expression)
       (island.body, island.columns, island.orderBy) = (.select(wider), Query(wider).columns, [])
+    } else if query.limit == nil, select.distinct == .no {
+      // It also sorts the groups of several `KeyBatches`.
+      wider.targets += query.orderBy.map(\.expression).filter { !select.targets.contains($0) }
+      island.body = .select(wider)
+      island.columns += Query(wider).columns.dropFirst(select.targets.count)
     }
     let (node, columns) = rewriter.addIsland(island)
     var result = Query(
-      body: .select(Select(targets: columns.dropLast(order.count), from: [node])), columns: query.columns,
+      body: .select(Select(targets: Array(columns.prefix(select.targets.count)), from: [node])), columns: query.columns,
       outputRelation: -1)
     result.orderBy = zip(order, columns.suffix(order.count)).map { $0.by($1) }
     if query.hasOneRowAtMost { result.limit = .constant(.integer(1), .int8) }

@@ -1,6 +1,8 @@
 -- Join keys that exceed one request go in batches. Some keys are long, so that few of them do.
-CREATE TABLE page (id int PRIMARY KEY, path text, site int);
+CREATE TABLE page (id int PRIMARY KEY, path text, site int, kind int DEFAULT 1);
 --> CREATE TABLE
+CREATE INDEX ON page (kind);
+--> CREATE INDEX
 CREATE INDEX ON page (path);
 --> CREATE INDEX
 CREATE TABLE hit (id int PRIMARY KEY, path text);
@@ -23,6 +25,10 @@ CREATE FUNCTION short(query text) RETURNS text LANGUAGE plpgsql AS $$ DECLARE re
 SELECT short('SELECT count(*), sum(p.id) FROM hit LEFT JOIN page p USING (path)');
 --> [short text]
 --> (200,9050)
+-- An indexed condition of its own does not keep the keys from a table.
+SELECT short('SELECT count(*), sum(p.id) FROM hit LEFT JOIN page p ON p.path = hit.path AND p.kind = 1');
+--> [short text]
+--> (200,9050)
 ANALYZE page, hit, site;
 --> ANALYZE
 SELECT short('SELECT count(*), sum(size) FROM hit JOIN page p USING (path) JOIN site s ON s.id = p.site');
@@ -34,3 +40,27 @@ SELECT short('SELECT count(*), sum(n) FROM hit JOIN (SELECT path, count(*) AS n 
 WITH gone AS (DELETE FROM hit RETURNING path) SELECT count(*), sum(id) FROM gone JOIN page USING (path);
 --> [count int8 | sum int8]
 --> 180 | 9050
+-- One key is too long to go to all pieces at once.
+INSERT INTO hit VALUES (1, repeat('a', 900000)), (2, '7');
+--> INSERT 0 2
+SELECT short('SELECT count(*), sum(p.id) FROM hit LEFT JOIN page p USING (path)');
+--> [short text]
+--> (2,7)
+-- The groups of all batches are sorted together.
+INSERT INTO hit VALUES (3, '8'), (4, '9'), (5, repeat('b', 900000)), (6, repeat('c', 900000));
+--> INSERT 0 4
+SELECT array_agg(path) FROM (SELECT path FROM page GROUP BY path ORDER BY max(site) DESC) p WHERE path IN (SELECT path FROM hit);
+--> [array_agg text[]]
+--> {9,8,7}
+-- Keys with trailing blanks reach a grouped subquery.
+CREATE TABLE label (id int PRIMARY KEY, code bpchar);
+--> CREATE TABLE
+CREATE INDEX ON label (code);
+--> CREATE INDEX
+INSERT INTO label SELECT i, i || repeat(' ', i % 3) FROM generate_series(1, 2000) i;
+--> INSERT 0 2000
+INSERT INTO label VALUES (0, '7    ');
+--> INSERT 0 1
+SELECT short('SELECT n FROM label JOIN (SELECT code, count(*) AS n FROM label GROUP BY code) g USING (code) WHERE id = 0');
+--> [short text]
+--> (2)

@@ -90,12 +90,13 @@ struct TrailingBlanks: AnalyzerPart {
   }
 
   /// Whether `=` compares a table's column that keeps blanks with like columns or with fixed values. Its index then serves.
+  /// Subqueries may pass such a column on.
   func searchesColumn(_ operands: [TypedExpression]) -> Bool {
     func isColumn(_ value: TypedExpression) -> Bool {
-      guard case .column(let relation, _, let type) = value, type.keepsBlanks, !type.isArray,
-        case .table = analyzer.rangeTable[relation].source
-      else { return false }
-      return true
+      guard case .column(let relation, let index, let type) = value, type.keepsBlanks, !type.isArray else { return false }
+      if case .table = analyzer.rangeTable[relation].source { return true }
+      guard case .select(let select)? = analyzer.query(ofRelation: relation)?.body else { return false }
+      return index < select.targets.count && isColumn(select.targets[index])
     }
     return operands.contains(where: isColumn) && operands.allSatisfy { isColumn($0) || $0.relations.isEmpty }
   }
