@@ -68,7 +68,9 @@ struct DisplacedRows {
     guard !pieces.isEmpty else { return [:] }
     let targets = PartitionTree(table, image: reading.session.image).leaves.filter { pieces.contains($0.tabletID) }
     let groups = reading.grouped(
-      targets.map { Fragment(shardID: $0.shardID, tablets: [$0], sql: "", parameters: [], columnCount: 1, isWrite: false) })
+      targets.map {
+        Fragment(shardID: $0.shardID, tablets: [$0], sql: "", parameters: [], columnCount: 1, isWrite: false)
+      })
     let requests = groups.map { group in
       group.map {
         var query = ShardFragment(query: $0)

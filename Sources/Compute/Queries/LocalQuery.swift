@@ -141,7 +141,9 @@ struct LocalQuery {
       }
       try await failingAsync { () throws(SQLError) in for rows in try schedule.endRound() { try await load(rows) } }
     }
-    for input in inputs.indices { if let sql = schedule.orderSQL(of: input) { run.reorder(inputs[input].table, by: sql) } }
+    for input in inputs.indices {
+      if let sql = schedule.orderSQL(of: input) { run.reorder(inputs[input].table, by: sql) }
+    }
   }
 
   /// Sends one request to each shard. Both closures get the index of a fragment; `input` names it for EXPLAIN.

@@ -2,6 +2,13 @@ import SQLTypes
 
 /// In MySQL's dialect, a column outside of GROUP BY and aggregates comes from the group's first row.
 struct FirstRows {
+  /// See `besideExtremes`.
+  static var marker: TypedExpression.AggregateCall {
+    .init(
+      signature: .extreme("min", of: .bool), arguments: [.constant(.boolean(true), .bool)], isStar: false,
+      isDistinct: false, orderBy: [], type: .bool)
+  }
+
   let rewriter: Rewriter
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
@@ -11,10 +18,8 @@ struct FirstRows {
       query.ownExpressions.flatMap(\.aggregates).contains(where: { ["min", "max"].contains($0.signature.name) }),
       areShown(query, select)
     else { return nil }
-    let first = TypedExpression.AggregateCall(
-      signature: .extreme("min", of: .bool), arguments: [.constant(.boolean(true), .bool)], isStar: false,
-      isDistinct: false, orderBy: [], type: .bool)
-    select.having = .all((select.having?.conjuncts ?? []) + [.coalesce([.aggregate(first)] + first.arguments, .bool)])
+    let test = TypedExpression.coalesce([.aggregate(Self.marker)] + Self.marker.arguments, .bool)
+    select.having = .all((select.having?.conjuncts ?? []) + [test])
     return query.with(select)
   }
 

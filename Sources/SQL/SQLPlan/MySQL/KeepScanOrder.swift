@@ -15,7 +15,7 @@ struct KeepScanOrder {
   let sortsAll: Bool
   /// Whether unsorted scans of partitioned tables are merged too. Clients that page by `key > last LIMIT n` rely on it.
   let mergesPartitions: Bool
-  /// Whether an unsorted SELECT of one partitioned table follows `PartitionOrder`.
+  /// Whether an unsorted SELECT of one partitioned table follows `PartitionOrder`. The rows of its groups always do.
   let ordersPartitions: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
   var firstRows: FirstRows { FirstRows(rewriter: rewriter) }
@@ -71,7 +71,7 @@ struct KeepScanOrder {
       }
       query.body = .setOperation(operation, isAll: isAll, left: sides[0], right: sides[1])
     }
-    if readsSubquery(query), rewriter.readsPieces(query) { query = joins.apply(to: query) ?? query }
+    if readsSubquery(query) { query = joins.apply(to: query) ?? query }
     guard case .select(let select) = query.body else { return query }
     if readsSubquery(query), groupsShowOrder(query, select) { query = orderingSources(of: query) }
     if select.isGrouped { return orderingGroups(query, select) }
@@ -191,7 +191,9 @@ struct KeepScanOrder {
     let groups = select.groupOrder(in: given)
     let (query, keys) = (orderingAggregates(given, select, groups), keys(select, after: groups))
     guard query == given, !keys.isEmpty, canSortRows(query, select) else { return query }
-    return firstRows.areShown(query, select) || query.ownExpressions.contains(where: \.drawsFromSeries)
+    // For unsplit partitions, `KeepSpelling` finds the first rows.
+    return firstRows.areShown(query, select) && rewriter.readsPieces(query)
+      || query.ownExpressions.contains(where: \.drawsFromSeries)
       ? rewriter.overSortedRows(query, select, by: keys) : query
   }
 
@@ -260,7 +262,9 @@ struct KeepScanOrder {
       if case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) { isSplit = true }
       unread.append(id)
     }
-    if ordersPartitions, sorted.isEmpty, unread.count == 1, let keys = keys(ofPartitions: unread[0], select) {
+    if select.isGrouped || ordersPartitions && sorted.isEmpty, unread.count == 1,
+      let keys = keys(ofPartitions: unread[0], select, after: sorted)
+    {
       return keys
     }
     guard isSplit || sortsAll || mergesPartitions && sorted.isEmpty && !select.isGrouped else { return [] }
@@ -289,17 +293,16 @@ struct KeepScanOrder {
   }
 
   /// nil unless the table has partitions whose order the SELECT shows.
-  private func keys(ofPartitions id: Int, _ select: Select) -> [SortKey]? {
+  private func keys(ofPartitions id: Int, _ select: Select, after sorted: [SortKey]) -> [SortKey]? {
     guard case .table(let table) = rangeTable[id].source, table.partitioning?.strategy ?? .hash != .hash,
-      select.from == [.relation(id)], select.distinct == .no, !select.hasWindows,
-      !select.isGrouped
-        || select.targets.flatMap(\.aggregates).contains(where: { Self.lists.contains($0.signature.name) })
+      select.from == [.relation(id)], select.isGrouped || select.distinct == .no && !select.hasWindows
     else { return nil }
     let scan = ScanOrder(id, select.condition?.conjuncts ?? [], unread: [id], rangeTable, rewriter.image)
     guard scan?.findsOneRow != true else { return nil }
     let used = usedColumns[id] ?? []
-    let own = scan?.keysOfBranches(after: []) ?? scan?.keys(after: [], reading: used) ?? []
-    return scan?.mergesPartitions(reading: used) == true ? own : PartitionOrder.key(of: id, rewriter).map { [$0] + own }
+    let own = scan?.keysOfBranches(after: sorted) ?? scan?.keys(after: sorted, reading: used) ?? []
+    if let scan, scan.mergesPartitions(reading: used) || sorted.first.map(scan.beginsIndex) == true { return own }
+    return PartitionOrder.key(of: id, rewriter).map { [$0] + own }
   }
 
   /// The tables of a join for which SQLite builds an automatic index.

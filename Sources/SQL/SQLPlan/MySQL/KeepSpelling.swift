@@ -1,6 +1,7 @@
 import SQLTypes
 
 /// Of strings that are equal by their collation, GROUP BY, DISTINCT, MIN and MAX return the one that the scan meets first.
+/// The same order gives a group its columns outside of GROUP BY (`FirstRows`).
 ///
 /// Shards still group their rows. With each group they return its `position`, outside of any aggregate. SQLite takes such columns from
 /// the row that gives the spelling: that of MIN or MAX, or else the first one. The compute node combines the groups in that order.
@@ -12,7 +13,7 @@ struct KeepSpelling {
   let backwardOrder: [SortKey]
   private let order: KeepScanOrder
 
-  /// nil if the query shows no such string.
+  /// nil if the query shows no such string or column.
   init?(_ query: Query, _ order: KeepScanOrder) {
     guard case .select(var select) = query.body, select.isGrouped || select.distinct == .all,
       select.aggregateOrder(query) == nil
@@ -31,7 +32,9 @@ struct KeepSpelling {
         }
     }
     let shown = (extremes + lists).flatMap(\.arguments).filter(varies)
-    guard !shown.isEmpty || select.groupBy.contains(where: varies) else { return nil }
+    guard
+      !shown.isEmpty || select.groupBy.contains(where: varies) || !isDistinct && order.firstRows.areShown(query, select)
+    else { return nil }
     // The order for which SQLite looks for an index.
     var wanted = select.groupOrder(in: query)
     if isDistinct, !query.orderBy.isEmpty { wanted = query.orderBy }

@@ -94,6 +94,10 @@ struct ScanOrder {
       || indexes.contains { used.isSubset(of: parts($0).map { $0.column - 1 }) }
   }
 
+  func beginsIndex(_ key: SortKey) -> Bool {
+    indexes.contains { $0.parts[0].column - 1 == estimates.column(key.expression) }
+  }
+
   /// Among equally good ones, SQLite takes the first of these.
   private var indexes: [IndexDefinition] {
     let others = estimates.indexes.filter { $0.id != key.id && $0.parts.allSatisfy { $0.expression == nil } }
@@ -169,9 +173,7 @@ struct ScanOrder {
         rest < 3, branches.allSatisfy({ $0.selectivity > rest }), !keys(after: sorted, reading: nil).isEmpty
       else { continue }
       // Rather than sort wide ranges, SQLite reads an index that has the wanted order.
-      if let column = sorted.first.flatMap({ estimates.column($0.expression) }),
-        indexes.contains(where: { $0.parts[0].column - 1 == column }), branches.contains(where: { $0.selectivity < 3 })
-      {
+      if sorted.first.map(beginsIndex) == true, branches.contains(where: { $0.selectivity < 3 }) {
         return nil
       }
       func byBranch(_ type: SQLType, _ value: (Int) -> TypedExpression) -> TypedExpression {

@@ -283,12 +283,11 @@ final class QueryPlanner {
       && parts.tables.contains {
         if case .table(let table) = rangeTable[$0].source { table.partitioning != nil } else { false }
       }
-    let mergesPartitions = hasPartitions && parts.hasLimit
-    let ordersPartitions = hasPartitions && mayOrderPartitions
-    guard keepsScanOrder || draws || mergesPartitions || ordersPartitions else { return nil }
+    let joinsSubquery = isMySQL && !isFallback && parts.tables.count > 1 && !parts.subqueries.isEmpty
+    guard keepsScanOrder || draws || hasPartitions || joinsSubquery else { return nil }
     return KeepScanOrder(
       rewriter: rewriter, joins: joinOrders, usedColumns: parts.usedColumns, shared: collector.shared, sortsAll: draws,
-      mergesPartitions: mergesPartitions, ordersPartitions: ordersPartitions)
+      mergesPartitions: hasPartitions && parts.hasLimit, ordersPartitions: hasPartitions && mayOrderPartitions)
   }
 
   /// Under LIMIT, only a merge can follow `PartitionOrder` and still stop early.

@@ -81,7 +81,8 @@ struct SplitAggregates {
     guard case .select(var outer) = query.body, let keys = keys(of: Set(relations), query, outer, aggregates),
       isWorthIt(keys), !keys.isEmpty || outer.groupBy.isEmpty
     else { return nil }
-    let parts = aggregates.filter { !$0.isDistinct }
+    var parts = aggregates.filter { !$0.isDistinct }
+    if spelling != nil, let place = parts.firstIndex(of: FirstRows.marker) { parts.append(parts.remove(at: place)) }
     // A routine in WHERE often guards an expression that fails for other rows, and the island still has those rows.
     let computed = keys + parts.flatMap { TypedExpression.aggregate($0).children }
     guard outer.condition?.callsRoutine != true || computed.allSatisfy(\.unwrapped.children.isEmpty) else { return nil }

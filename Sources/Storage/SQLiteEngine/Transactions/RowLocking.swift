@@ -140,9 +140,13 @@ final class RowLocking: Sendable {
         if let index { return name(of: index, row, bytes) }
         return hasHiddenKey ? nil : key.flatMap { bytes[row[$0]] }
       }
-      let last = kind == .update ? zip(first, new).map { bytes[$1.lowerBound] == ChangeFormat.unchangedTag ? $0 : $1 } : first
+      let last =
+        kind == .update ? zip(first, new).map { bytes[$1.lowerBound] == ChangeFormat.unchangedTag ? $0 : $1 } : first
       found.append(
-        (kind, lock(of: first, bytes, .update).name, kind == .insert ? nil : identity(first), kind == .delete ? nil : identity(last)))
+        (
+          kind, lock(of: first, bytes, .update).name, kind == .insert ? nil : identity(first),
+          kind == .delete ? nil : identity(last)
+        ))
     }
     return found
   }

@@ -42,18 +42,23 @@ struct KeyLists {
   private func removedKeys() async throws(EngineFailure) -> [StoredValue] {
     var keys: [StoredValue] = []
     let commits = later.filter { !$0.keepsKeys }
-    let found = try await identities(in: commits.map(\.changes)) { $0.kind == .delete || $0.kind == .update && $0.old != $0.new }
+    let found = try await identities(in: commits.map(\.changes)) {
+      $0.kind == .delete || $0.kind == .update && $0.old != $0.new
+    }
     for (commit, changes) in zip(commits, found) {
       commit.keepsKeys = changes.isEmpty
       keys += changes.compactMap(\.old).map(StoredValue.blob)
-      if changes.contains(where: { $0.old == nil && commit.movedRows[$0.name] != nil }) { keys.append(name(of: commit)) }
+      if changes.contains(where: { $0.old == nil && commit.movedRows[$0.name] != nil }) {
+        keys.append(name(of: commit))
+      }
     }
     return keys
   }
 
   private func writtenKeys() async throws(EngineFailure) -> [StoredValue] {
     let written = try await identities(in: [own]) { _ in true }.joined()
-    var keys = written.flatMap { $0.old == $0.new ? [$0.old] : [$0.old, $0.new] }.compactMap(\.self).map(StoredValue.blob)
+    var keys = written.flatMap { $0.old == $0.new ? [$0.old] : [$0.old, $0.new] }.compactMap(\.self).map(
+      StoredValue.blob)
     // An update has only a hidden key. If its row came from another piece, the insert has the other columns.
     let unknown = Set(written.filter { $0.kind != .insert && $0.old == nil }.map(\.name))
     guard !unknown.isEmpty else { return keys }
@@ -70,7 +75,9 @@ struct KeyLists {
   }
 
   /// The wanted changes of each changeset.
-  private func identities(in changesets: [LargeBytes], where isWanted: @escaping @Sendable (RowLocking.Identity) -> Bool)
+  private func identities(
+    in changesets: [LargeBytes], where isWanted: @escaping @Sendable (RowLocking.Identity) -> Bool
+  )
     async throws(EngineFailure) -> [[RowLocking.Identity]]
   {
     guard case let size = changesets.reduce(0, { $0 + $1.count }), size > 0 else { return [] }

@@ -42,3 +42,31 @@ SELECT day FROM numbered ORDER BY place;
 --> 15
 --> 25
 --> 35
+-- A group's first row, in that order, gives its other columns and its spelling.
+CREATE TABLE visit (id int, day int, guest int, name varchar(9), amount int, PRIMARY KEY (id, day)) PARTITION BY RANGE (day)
+  (PARTITION one VALUES LESS THAN (10), PARTITION two VALUES LESS THAN (20), PARTITION rest VALUES LESS THAN MAXVALUE);
+--> OK
+INSERT INTO visit VALUES (1, 25, 1, 'ann', 1), (2, 15, 1, 'Ann', 9), (3, 15, 1, 'ANN', 2), (4, 15, 2, 'bob', 3), (5, 5, 2, 'Bob', 8),
+  (6, 5, 2, 'BOB', 4);
+--> OK, 6 affected
+SELECT guest, amount, COUNT(*) AS n FROM visit GROUP BY guest;
+--> [guest int | amount int | n int]
+--> 1 | 9 | 3
+--> 2 | 8 | 3
+SELECT guest, amount FROM visit GROUP BY guest ORDER BY MAX(id) LIMIT 1;
+--> [guest int | amount int]
+--> 1 | 9
+SELECT amount, MIN(amount) AS least FROM visit;
+--> [amount int | least int]
+--> 8 | 1
+SELECT * FROM (SELECT name, GROUP_CONCAT(amount) AS amounts FROM visit WHERE amount IN (1, 9, 3, 8) GROUP BY guest) g LIMIT 2;
+--> [name text | amounts text]
+--> Ann | 9,1
+--> Bob | 8,3
+SELECT DISTINCT name FROM visit;
+--> [name text]
+--> Ann
+--> Bob
+SELECT day, COUNT(*) AS n FROM reading;
+--> [day int | n int]
+--> 5 | 4

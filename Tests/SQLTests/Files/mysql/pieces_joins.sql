@@ -46,9 +46,9 @@ SELECT a.id, COUNT(*) AS n FROM leaf a JOIN leaf b ON b.name = a.name GROUP BY a
 --> 37111 | 81
 --> 37148 | 81
 -- A join begins with a subquery under LIMIT if an index leads from there to the table.
-SELECT node.id, parent FROM node JOIN (SELECT parent AS node FROM node ORDER BY id DESC LIMIT 3) s ON s.node = node.id LIMIT 1;
+SELECT node.id, parent FROM node JOIN (SELECT node FROM leaf ORDER BY name LIMIT 3) s ON s.node = node.id LIMIT 1;
 --> [id int | parent int]
---> 111 | 37
-SELECT GROUP_CONCAT(node.id, ':', parent) AS ids FROM node JOIN (SELECT parent AS node FROM node ORDER BY id DESC LIMIT 3) s ON s.node = node.id;
+--> 333 | 111
+SELECT GROUP_CONCAT(node.id, ':', parent) AS ids FROM node JOIN (SELECT node FROM leaf ORDER BY name LIMIT 3) s ON s.node = node.id;
 --> [ids text]
---> 111:37,111:37,74:37
+--> 333:111,111:37,222:74

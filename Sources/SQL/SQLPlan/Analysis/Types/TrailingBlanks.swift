@@ -93,7 +93,9 @@ struct TrailingBlanks: AnalyzerPart {
   /// Subqueries may pass such a column on.
   func searchesColumn(_ operands: [TypedExpression]) -> Bool {
     func isColumn(_ value: TypedExpression) -> Bool {
-      guard case .column(let relation, let index, let type) = value, type.keepsBlanks, !type.isArray else { return false }
+      guard case .column(let relation, let index, let type) = value, type.keepsBlanks, !type.isArray else {
+        return false
+      }
       if case .table = analyzer.rangeTable[relation].source { return true }
       guard case .select(let select)? = analyzer.query(ofRelation: relation)?.body else { return false }
       return index < select.targets.count && isColumn(select.targets[index])
