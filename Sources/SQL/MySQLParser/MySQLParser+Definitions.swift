@@ -79,10 +79,11 @@ extension MySQLParser {
     case ("drop", "database"): return .dropDatabase(try name(of: .database), ifExists: isOptional)
     case ("create", "user"):
       return .createUser(
-        try userName() ?? "", password: key == "identified" ? try password() : nil, ifNotExists: isOptional)
+        try changedUser() ?? "", password: key == "identified" ? try password() : nil, ifNotExists: isOptional)
     case (_, "sequence") where verb != "rename": return .common(try sequence(verb, isOptional: isOptional))
-    case ("alter", "user"): return .setPassword(user: try userName(), try password())
-    case ("drop", "user"): return .common(.dropRole(names: try list { try $0.userName() ?? "" }, ifExists: isOptional))
+    case ("alter", "user"): return .setPassword(user: try changedUser(), try password())
+    case ("drop", "user"):
+      return .common(.dropRole(names: try list { try $0.changedUser() ?? "" }, ifExists: isOptional))
     default: throw unsupported("\(verb) \(noun)".uppercased())
     }
   }
@@ -95,6 +96,13 @@ extension MySQLParser {
     if take("current_user", "(", ")") || take("current_user") { return nil }
     let name = try word()
     if token.kind == .variable { place += 1 }
+    return name
+  }
+
+  /// The same in a statement that changes the account, which warns that the host does not limit the change.
+  mutating func changedUser() throws(SQLError) -> String? {
+    let (host, name) = (peek(), try userName())
+    if let name, host.kind == .variable, host.text != "@%" { parsed.accountsWithHosts.append(name + host.text) }
     return name
   }
 
@@ -121,7 +129,7 @@ extension MySQLParser {
     try expect(isGrant ? "to" : "from")
     var passwords: [ExactText: String] = [:]
     let users = try list { parser in
-      let user = parser.take("public") ? "public" : try parser.userName() ?? ""
+      let user = parser.take("public") ? "public" : try parser.changedUser() ?? ""
       if parser.key == "identified" { passwords[user] = try parser.password() }
       return user
     }

@@ -172,7 +172,7 @@ extension MySQLParser {
         })
     }
     if take("password") {
-      let user = take("for") ? try userName() : nil
+      let user = take("for") ? try changedUser() : nil
       try expect("=")
       return .definition(
         .setPassword(user: user, take("password") ? try enclosed { try $0.string() }[0] : try string()))

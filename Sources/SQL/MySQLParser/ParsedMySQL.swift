@@ -15,9 +15,15 @@ package struct ParsedMySQL: Sendable {
   package var longNames: [LongName] = []
   /// The tables, views, sequences and stored programs that it names.
   package var relations: [RelationName] = []
+  /// The accounts that it changes, if they name a particular host.
+  var accountsWithHosts: [String] = []
 
   package var warnings: [SQLError] {
     longNames.filter(\.isNew).flatMap { LongName.warnings(forNewName: $0.whole) }
+      + accountsWithHosts.map {
+        SQLError(
+          .featureNotSupported, "The host in '\($0)' is ignored: the statement applies to this user from every host")
+      }
   }
 }
 

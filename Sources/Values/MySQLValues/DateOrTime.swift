@@ -109,6 +109,7 @@ extension WrittenDate {
   init(_ moment: MySQLMoment, hasTime: Bool) {
     (year, month, day, time) = (moment.year, moment.month, moment.day, moment.time)
     (self.hasTime, isTimeApart, isTruncated) = (hasTime, hasTime, false)
+    hasCommonYearZero = moment.hasCommonYearZero
   }
 
   /// Whether the day exists, or its month or day is zero.
@@ -124,7 +125,7 @@ extension MySQLValue {
   /// The same, but the day may also be past the end of its month.
   func fields(_ context: ConversionContext, _ rules: DateRules) -> WrittenDate? {
     let kind = Kind(type)
-    if kind.isTemporal { return moment(context).map { WrittenDate($0, hasTime: kind != .date) } }
+    if kind.isTemporal { return moment(context).map { WrittenDate($0.following(rules), hasTime: kind != .date) } }
     guard kind.isNumber else { return WrittenDate(text(context), rules) }
     // YYMMDD and YYMMDDhhmmss have lost their leading zeros.
     let (isNegative, whole, microseconds) = splitNumber(context, rules)
@@ -148,7 +149,8 @@ extension MySQLValue {
   /// Whether a text can follow the keyword `date`, `time` or `timestamp`.
   package func isLiteral(after keyword: String) -> Bool {
     guard keyword == "time" else {
-      return dateFields(.standard).map { !$0.isTruncated && $0.hasTime == (keyword == "timestamp") } ?? false
+      return dateFields(.standard, .commonYearZero).map { !$0.isTruncated && $0.hasTime == (keyword == "timestamp") }
+        ?? false
     }
     guard case .time(let time)? = DateOrTime(self, .time, .standard) else { return false }
     return abs(time) <= MySQLTime.limit && MySQLTime.scan(text())?.isTruncated != true

@@ -19,13 +19,25 @@ package struct DateRules: OptionSet, Sendable {
   package static let cast = DateRules(rawValue: 32)
   /// A column takes only `MySQLMoment.instants`.
   package static let limited = DateRules(rawValue: 64)
-  /// The year 0 has no February 29. Columns have this rule from feature level 26 on.
+  /// The year 0 has no February 29. Columns have this rule from feature level 26 on, and functions from 27.
   package static let commonYearZero = DateRules(rawValue: 1 << 10)
+  /// A comparison of timestamps takes a cast to `date`, and so ignores its time. From feature level 27 on.
+  package static let wholeDays = DateRules(rawValue: 1 << 11)
+
+  /// Whether a count of days or seconds can lead to this timestamp. MariaDB cannot count into the year 0.
+  func canReach(_ timestamp: Int64) -> Bool {
+    !contains(.commonYearZero) || timestamp >= MySQLMoment.range.lowerBound + 366 * MySQLMoment.dayLength
+  }
+
+  /// Nor can it round up to the next second in that year.
+  func canRound(_ timestamp: Int64, to rounded: Int64) -> Bool {
+    let start = MySQLMoment.range.lowerBound
+    return canReach(timestamp) || (timestamp - start) / MySQLMoment.second == (rounded - start) / MySQLMoment.second
+  }
 
   /// nil if there is no such day.
   func moment(_ written: WrittenDate?, for type: SQLType) throws(SQLError) -> MySQLMoment? {
     guard let date = written else { return nil }
-    if contains(.commonYearZero), (date.year, date.month, date.day) == (0, 2, 29) { return nil }
     let moment = date.moment
     let isTimeOfNoDay = contains(.revised) && moment?.isZero == true && date.time != 0
     guard moment == nil || isTimeOfNoDay else { return moment }
@@ -84,6 +96,7 @@ package struct DateRules: OptionSet, Sendable {
     }
     if let stamp = exact.value.integerValue, MySQLMoment.range.contains(stamp) {
       var rounded = min(stamp + half, MySQLMoment.range.upperBound)
+      guard canRound(stamp, to: rounded) else { return result }
       if type.base == .timestamptz, exact.type.oid != type.oid {
         (rounded, result.isSkipped) = instant(wallClock: rounded, in: context.timeZone)
         exact.type = .timestamptz
@@ -98,6 +111,11 @@ package struct DateRules: OptionSet, Sendable {
   func compared(_ source: MySQLValue, as type: SQLType, _ missing: MissingDay, _ context: ConversionContext)
     throws(SQLError) -> StoredValue
   {
+    if contains(.wholeDays) {
+      let rules = subtracting([.wholeDays, .rounding])
+      let day = source.fields(context, rules)?.unchecked.dateText ?? ""
+      return try rules.compared(.text(day), as: type, missing, context)
+    }
     let result =
       try contains(.revised)
       ? subtracting(.zeroInDate).converted(source, to: type, context)
@@ -118,6 +136,17 @@ package struct DateRules: OptionSet, Sendable {
     }
     if missing == .unequal { return .integer((type == .date ? Int64(Int32.max) : .max) - 1) }
     return .integer(missing == .momentBefore ? next - 1 : next)
+  }
+
+  /// The `WrittenDate.order` of a value that a comparison reads as this type.
+  func order(_ source: MySQLValue, as type: SQLType, _ context: ConversionContext) -> Int64 {
+    guard var date = source.fields(context, type == .date ? subtracting(.rounding) : self),
+      !contains(.cast) || contains(.zeroInDate) || date.month > 0 && date.day > 0
+    else { return 0 }
+    let step = type == .date ? MySQLMoment.dayLength : MySQLValue.step(type)
+    let rest = date.time % step
+    date.add(fraction: contains(.rounding) && type != .date && 2 * rest >= step ? step - rest : -rest)
+    return date.order
   }
 }
 

@@ -9,6 +9,8 @@ package struct MySQLMoment: Sendable, Equatable {
   package var time: Int64 = 0
   /// Whether the text that it was read from had a time.
   package var hasTime = false
+  /// See `DateRules.commonYearZero`.
+  var hasCommonYearZero = false
 
   package static let second = CivilCalendar.microsecondsPerSecond
   package static let dayLength = CivilCalendar.microsecondsPerDay
@@ -48,6 +50,28 @@ package struct MySQLMoment: Sendable, Equatable {
     isZero ? CivilCalendar.dateNegativeInfinity : CivilCalendar.days(year: year, month: month, day: day)
   }
   package var timestamp: Int64 { isZero ? .min : days * Self.dayLength + time }
+
+  /// The stored day of `0000-02-29`, which only PostgreSQL's calendar has.
+  static let leapDayOfYearZero = CivilCalendar.days(year: 0, month: 2, day: 29)
+
+  /// The date in the calendar of these rules. A stored `0000-02-29` stays a valid day.
+  func following(_ rules: DateRules) -> MySQLMoment {
+    var moment = self
+    moment.hasCommonYearZero = rules.contains(.commonYearZero) && (year, month, day) != (0, 2, 29)
+    return moment
+  }
+
+  /// A day's number for differences and weekdays. Without the leap day, all earlier days move up by one.
+  func countedDays(year: Int, month: Int, day: Int) -> Int64 {
+    CivilCalendar.days(year: year, month: month, day: day) + (hasCommonYearZero && (year, month) < (0, 3) ? 1 : 0)
+  }
+  var countedDays: Int64 { countedDays(year: year, month: month, day: day) }
+  var countedTimestamp: Int64 { countedDays * Self.dayLength + time }
+  var dayOfYear: Int64 { countedDays - countedDays(year: year, month: 1, day: 1) + 1 }
+  var monthLength: Int {
+    hasCommonYearZero && (year, month) == (0, 2) ? 28 : CivilCalendar.length(ofMonth: month, year: year)
+  }
+  var lastOfMonth: Int64 { CivilCalendar.days(year: year, month: month, day: monthLength) }
 
   package var dateText: String { "\(padded(year, 4))-\(padded(month))-\(padded(day))" }
 

@@ -94,6 +94,8 @@ package struct MySQLValue: Sendable, Hashable {
       guard !WrittenDate.dependsOnRules(text), !isTruncated(as: target, context),
         let stored = (try? converted(to: target, context))?.integerValue
       else { return nil }
+      let (leapDay, step) = (MySQLMoment.leapDayOfYearZero, target == .date ? 1 : MySQLMoment.dayLength)
+      if (leapDay * step..<(leapDay + 1) * step).contains(stored) { return nil }
       return target.base == .timestamptz && context.timeZone.hasJustChanged(at: stored) ? nil : .integer(stored)
     case .other where target == .mysqlUUID: return Self.uuid(text)
     default: return try? converted(to: target, context)

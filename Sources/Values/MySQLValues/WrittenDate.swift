@@ -12,6 +12,8 @@ struct WrittenDate {
   var isTimeApart: Bool
   /// Whether something else follows, such as a time zone. MySQL ignores it, except in strict writes.
   var isTruncated: Bool
+  /// See `DateRules.commonYearZero`.
+  var hasCommonYearZero = false
 
   /// Reads `2024-02-29 13:05:00.5` with any punctuation, and `20240229130500`; years may have two digits.
   init?(_ text: String, _ rules: DateRules = []) {
@@ -49,6 +51,8 @@ struct WrittenDate {
     time = Int64(numbers[3] * 3600 + numbers[4] * 60 + numbers[5]) * MySQLMoment.second
     let microseconds = fields.count == 6 ? rest.takeFraction(rules) : 0
     isTruncated = !rest.allSatisfy(isBlank)
+    hasCommonYearZero = rules.contains(.commonYearZero)
+    if hasCommonYearZero, year == 0, month > 0, microseconds == MySQLMoment.second { return nil }
     add(fraction: microseconds)
   }
 
@@ -92,7 +96,9 @@ struct WrittenDate {
 
   /// nil if there is no such day.
   var moment: MySQLMoment? {
+    if hasCommonYearZero, (year, month, day) == (0, 2, 29) { return nil }
     var moment = MySQLMoment(year: year, month: month, day: day, time: time)
+    moment?.hasCommonYearZero = hasCommonYearZero
     moment?.hasTime = hasTime
     return moment
   }
@@ -101,8 +107,12 @@ struct WrittenDate {
   var unchecked: MySQLMoment {
     var moment = MySQLMoment(timestamp: .min)
     (moment.year, moment.month, moment.day, moment.time) = (year, month, day, time)
+    moment.hasCommonYearZero = hasCommonYearZero
     return moment
   }
+
+  /// A number that sorts dates by their fields, whether or not the days exist.
+  var order: Int64 { Int64((year * 13 + month) * 32 + day) * MySQLMoment.dayLength + time }
 
   /// For a day that does not exist, the timestamp of the next one that does.
   var nextTimestamp: Int64 {

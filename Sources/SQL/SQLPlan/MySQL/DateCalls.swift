@@ -67,6 +67,8 @@ struct DateCalls: AnalyzerPart {
         try typing.mysqlFunction(name, a)
       }
     case ("week", 1): return try typing.mysqlFunction(name, a + [.integer(analyzer.mysqlSettings.weekMode)])
+    // The rules follow the mode.
+    case ("yearweek", 1) where analyzer.hasMySQLCalendar: return try typing.mysqlFunction(name, a + [.integer(0)])
     case ("extract", 2):
       let unit = a[0].literal?.textValue ?? ""
       if unit == "week" { return try call(unit, [a[1]]) }

@@ -15,7 +15,7 @@ struct DateConversions: AnalyzerPart {
     let rounds =
       analyzer.viewDepth > 0 || analyzer.expressionLevel != nil
       ? analyzer.mysqlSettings.roundsTimes : analyzer.mysql?.contains(.roundsTimes) == true
-    return [.revised, .firstInstant, rounds ? .rounding : []]
+    return [.revised, .firstInstant, rounds ? .rounding : [], analyzer.hasMySQLCalendar ? .commonYearZero : []]
   }
 
   /// The rules of casts and functions, to which all of `sql_mode` applies.
@@ -29,10 +29,13 @@ struct DateConversions: AnalyzerPart {
   private var isInCondition: Bool { [.whereClause, .joinOn].contains(analyzer.clause) }
 
   /// The last argument of a function that takes rules. It is left out where it has no effect, so that older indexes still apply.
-  func rulesArgument(_ letters: [Character], _ arguments: [TypedExpression]) -> [TypedExpression] {
-    guard analyzer.hasRevisedDates else { return [] }
+  func rulesArgument(of function: MySQLFunction, _ letters: [Character], _ arguments: [TypedExpression])
+    -> [TypedExpression]
+  {
+    guard function.takesDateRules || function.countsDays, analyzer.hasRevisedDates else { return [] }
     let readsOnlyDates = letters[0] == "w" && zip(letters, arguments).allSatisfy { $0 != "w" || $1.kind.isTemporal }
-    return readsOnlyDates && !rules.contains(.strict) ? [] : [.integer(rules.rawValue)]
+    if function.takesDateRules, !readsOnlyDates || rules.contains(.strict) { return [.integer(rules.rawValue)] }
+    return function.countsDays && analyzer.hasMySQLCalendar ? [.integer(DateRules.commonYearZero.rawValue)] : []
   }
 
   /// nil if no rule applies to the conversion.
@@ -85,24 +88,60 @@ struct DateConversions: AnalyzerPart {
     return value.operands(of: "_nonzero")?.first ?? value.operands(of: "_date_text")?.first?.unwrapped ?? value
   }
 
-  /// A comparison also sees the invalid date that a cast shows as NULL.
-  private func comparand(_ value: TypedExpression, _ missing: MissingDay) throws(SQLError) -> TypedExpression {
-    let date = unmarked(value)
-    guard value.relations.isEmpty || isInCondition, case .call(let call) = date, call.signature.name == Self.conversion,
+  /// A comparison also sees the invalid date that a cast shows as NULL. nil if the value is no such cast.
+  private func comparedCast(_ value: TypedExpression) -> (source: TypedExpression, rules: DateRules)? {
+    guard value.relations.isEmpty || isInCondition, case .call(let call) = unmarked(value),
+      call.signature.name == Self.conversion,
       let rules = call.arguments.last?.literal?.integerValue.map({ DateRules(rawValue: Int($0)) }),
       rules.intersection([.cast, .strict]) == .cast
-    else { return date }
-    return try standIn(call.arguments[1], as: date.type, missing, rules)
+    else { return nil }
+    return (call.arguments[1], rules)
   }
 
-  /// The values in the temporal type in which they are compared.
+  private func comparand(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay) throws(SQLError)
+    -> TypedExpression
+  {
+    guard let (source, rules) = comparedCast(value) else { return unmarked(value) }
+    let widens = value.type == .date && type != .date && analyzer.hasMySQLCalendar
+    return try standIn(source, as: widens ? .timestamp : value.type, missing, widens ? rules.union(.wholeDays) : rules)
+  }
+
+  /// Whether both sides can be days that do not exist. A `MissingDay` stands in correctly only beside a valid date.
+  private func needsFields(_ values: [TypedExpression]) -> Bool {
+    func mayBeMissing(_ value: TypedExpression) -> Bool {
+      let source = comparedCast(value)?.source ?? value
+      if source.kind.isTemporal || value.kind == .time { return false }
+      guard source.type == .unknown else { return true }
+      return source.literal.map { MySQLValue($0, .unknown).exactly(as: .timestamp, .standard) == nil } ?? false
+    }
+    return analyzer.hasMySQLCalendar && values.contains { $0.kind != .time && comparedCast($0) != nil }
+      && mayBeMissing(values[0]) && values.dropFirst().contains(where: mayBeMissing)
+  }
+
+  /// A duration that sorts the value by the fields of its date. Dates are never compared in the type `time` otherwise.
+  private func order(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    try checkWhole(value, as: .timestamp)
+    let cast = value.kind == .time ? nil : comparedCast(value)
+    let (source, rules) =
+      if let cast { cast } else { (source: try withZeroMonth(unmarked(value)), rules: implicitRules) }
+    let type = cast == nil ? .timestamp : value.type
+    return try typing.mysqlFunction("_date_order", [source] + type.literals + [.integer(rules.rawValue)])
+  }
+
+  /// The values in the temporal type in which they are compared, or their `order`.
   func comparable(_ values: [TypedExpression], as type: SQLType, by symbol: String) throws(SQLError)
+    -> [TypedExpression]
+  {
+    try needsFields(values) ? values.map(order) : withStandIns(values, as: type, by: symbol)
+  }
+
+  private func withStandIns(_ values: [TypedExpression], as type: SQLType, by symbol: String) throws(SQLError)
     -> [TypedExpression]
   {
     let rules = implicitRules.subtracting(values.contains(where: storesLastInstants) ? .firstInstant : [])
     return try values.enumerated().map { place, value throws(SQLError) in
       let missing = MissingDay(symbol, isLeft: place == 0)
-      return try compared(comparand(value, missing), as: type, missing, rules)
+      return try compared(comparand(value, as: type, missing), as: type, missing, rules)
     }
   }
 
@@ -110,8 +149,14 @@ struct DateConversions: AnalyzerPart {
   func compared(column: TypedExpression, as type: SQLType, with test: TypedExpression, by symbol: String)
     throws(SQLError) -> TypedExpression?
   {
-    guard analyzer.mysql != nil, MySQLValue.Kind(type).isTemporal, column.type.oid != type.oid else { return nil }
-    return try comparable([test, column], as: type, by: symbol)[1]
+    guard analyzer.mysql != nil else { return nil }
+    if type == .time, [test, column].contains(where: { $0.kind == .date || $0.kind == .moment }) {
+      // A cast may be the key of the subquery's groups, so it stays whole.
+      return try order(
+        column.kind.isTemporal && !column.relations.isEmpty ? typing.retyped(column, column.type) : column)
+    }
+    guard MySQLValue.Kind(type).isTemporal, column.type.oid != type.oid else { return nil }
+    return try withStandIns([test, column], as: type, by: symbol)[1]
   }
 
   /// Whether this is a `timestamp` column from before feature level 25, or one of PostgreSQL's dialect.
@@ -133,10 +178,7 @@ struct DateConversions: AnalyzerPart {
       return try typing.converted(value, to: type, rules)
     }
     let literal = value.literal.map { MySQLValue($0, value.type) }
-    if analyzer.mysql?.contains(.strictComparisons) == true, let literal, literal.isTruncated(as: type, .standard) {
-      throw SQLError(
-        .invalidDatetimeFormat, "Truncated incorrect \(type == .time ? "time" : "datetime") value: '\(literal.text())'")
-    }
+    try checkWhole(value, as: type)
     if value.type == .unknown, !mayBeSkipped, literal?.exactly(as: type, .standard) != nil {
       return try typing.converted(value, to: type, rules)
     }
@@ -145,9 +187,20 @@ struct DateConversions: AnalyzerPart {
       as: type, missing, rules)
   }
 
+  /// A strict write rejects a literal unless all of it is a date or time.
+  private func checkWhole(_ value: TypedExpression, as type: SQLType) throws(SQLError) {
+    guard analyzer.mysql?.contains(.strictComparisons) == true,
+      let literal = value.literal.map({ MySQLValue($0, value.type) }), literal.isTruncated(as: type, .standard)
+    else { return }
+    throw SQLError(
+      .invalidDatetimeFormat, "Truncated incorrect \(type == .time ? "time" : "datetime") value: '\(literal.text())'")
+  }
+
   private func standIn(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay, _ rules: DateRules)
     throws(SQLError) -> TypedExpression
   {
+    // `0000-02-29` needs no stand-in, and an older row may have it.
+    let rules = rules.subtracting(.commonYearZero)
     let arguments = [value] + value.type.literals + type.literals + [.integer(Int(missing.rawValue))]
     return try typing.apply("_compared", arguments + (rules.isEmpty ? [] : [.integer(rules.rawValue)]), type)
   }
@@ -160,6 +213,7 @@ extension AnalyzerPart {
 extension Analyzer {
   /// False in a stored expression from before that level, whose results must not change.
   var hasRevisedDates: Bool { follows(level: FeatureLevel.mysqlDates) }
+  var hasMySQLCalendar: Bool { follows(level: FeatureLevel.mysqlCalendar) }
 }
 
 extension MySQLMode {

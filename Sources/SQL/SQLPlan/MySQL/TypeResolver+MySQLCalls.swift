@@ -95,7 +95,7 @@ extension TypeResolver {
         )
       }
     }
-    if function.takesDateRules { values += dateConversions.rulesArgument(letters, arguments) }
+    values += dateConversions.rulesArgument(of: function, letters, arguments)
     if name == "concat" { values = values.skippingEffectsAfterNull(self) }
     let type = resultType ?? Self.types[function.result] ?? .text.with(collation: collation)
     let result =

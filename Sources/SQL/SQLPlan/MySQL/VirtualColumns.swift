@@ -11,7 +11,7 @@ struct VirtualColumns: AnalyzerPart {
     guard case .column(let relation, let index, let type) = column.expression, analyzer.expressionLevel == nil,
       case .table(let table) = analyzer.rangeTable[relation].source, index < table.columns.count,
       table.columns[index].isGenerated, let declared = typing.declaredType(of: column.expression), declared.isVirtual,
-      !planner.image.indexes(of: table.id).contains(where: { $0.parts.contains { $0.column == index + 1 } }),
+      !isIndexed(index, of: table),
       let standard = generated(index, of: table, relation)
     else { return column }
     let value = (try? analyzer.followingSession { generated(index, of: table, relation) }) ?? standard
@@ -39,6 +39,27 @@ struct VirtualColumns: AnalyzerPart {
     guard value != column.expression else { return nil }
     let read = table.columns.indices.filter { value.reads([$0], of: stored.relation) }
     return value.replacingColumns(of: stored.relation, Dictionary(uniqueKeysWithValues: read.map { ($0, field($0)) }))
+  }
+
+  /// Warns a write of the other generated columns, if the session's settings would change how they are computed.
+  func warnOfIgnoredSettings(_ table: TableDefinition) {
+    guard analyzer.mysql != nil, table.columns.contains(where: \.isGenerated),
+      analyzer.mysqlSettings.forTables != MySQLSettings()
+    else { return }
+    let (stored, seen) = (TableExpressions(table, planner), MySQLTable(table, planner.image))
+    for (index, column) in table.columns.enumerated() where column.isGenerated {
+      func value() -> TypedExpression? { try? stored.analyze(column.defaultExpression ?? "NULL") }
+      guard seen.declared(index)?.isVirtual == false || isIndexed(index, of: table),
+        (try? stored.analyzer.followingSession { value() }) != value()
+      else { continue }
+      let warning = SQLError(
+        mysql: 1901, "The generated column '\(column.name)' ignores TIME_ROUND_FRACTIONAL and default_week_format")
+      if !analyzer.warnings.contains(warning) { analyzer.warnings.append(warning) }
+    }
+  }
+
+  private func isIndexed(_ column: Int, of table: TableDefinition) -> Bool {
+    planner.image.indexes(of: table.id).contains { $0.parts.contains { $0.column == column + 1 } }
   }
 
   private func generated(_ index: Int, of table: TableDefinition, _ relation: Int) -> TypedExpression? {

@@ -33,6 +33,7 @@ package struct ComputedValues: Sendable {
     let image = statement.planner.image
     let isFill = if case .all = selection { false } else { statement.planner.session.isFillingColumn }
     if !isFill { checks = try ComputedCheck.all(of: table, statement) }
+    VirtualColumns(analyzer: statement).warnOfIgnoredSettings(table)
     guard !table.valueAttributes.isEmpty || !image.functions.isEmpty && table.columns.contains(where: \.isGenerated)
     else { return }
     let stored = TableExpressions(table, statement.planner)

@@ -35,7 +35,7 @@ package struct DateFormat {
     case "M", "b": return String(months[date.month - 1].prefix(letter == "M" ? 9 : 3))
     case "d", "e": return padded(date.day, letter == "d" ? 2 : 1)
     case "D": return "\(date.day)" + (date.day / 10 == 1 ? "th" : [1: "st", 2: "nd", 3: "rd"][date.day % 10] ?? "th")
-    case "j": return padded(CivilCalendar.dayOfYear(days: date.days), 3)
+    case "j": return padded(date.dayOfYear, 3)
     case "W", "a": return String(days[date.weekday].prefix(letter == "W" ? 9 : 3))
     case "w": return String(date.weekday)
     case "U", "u": return padded(date.week(mode: letter == "U" ? 0 : 1).week)
@@ -54,18 +54,19 @@ package struct DateFormat {
 
 extension MySQLMoment {
   /// 0 for Sunday.
-  var weekday: Int { CivilCalendar.weekday(days: days) }
+  var weekday: Int { CivilCalendar.weekday(days: countedDays) }
 
   /// The week in one of the eight modes of WEEK. Bit 0: weeks begin on Monday. Bit 1: days before the first week belong
   /// to the last year. If bits 0 and 2 differ, the first week is the first with four days, else the first whole one.
   func week(mode: Int) -> (year: Int, week: Int) {
-    func start(_ year: Int) -> Int64 { Self.startOfFirstWeek(year, mode: mode) }
-    let counted = mode & 2 == 0 ? year : [year + 1, year].first { start($0) <= days } ?? year - 1
-    return (counted, Int(days - start(counted) + 7) / 7)
+    func start(_ year: Int) -> Int64 { startOfFirstWeek(year, mode: mode) }
+    let counted = mode & 2 == 0 ? year : [year + 1, year].first { start($0) <= countedDays } ?? year - 1
+    // MariaDB's year is unsigned, so the one before 0 is 2^32 - 1.
+    return (hasCommonYearZero ? counted & 0xffff_ffff : counted, Int(countedDays - start(counted) + 7) / 7)
   }
 
-  static func startOfFirstWeek(_ year: Int, mode: Int) -> Int64 {
-    let day = CivilCalendar.days(year: year, month: 1, day: mode & 1 != mode >> 2 & 1 ? 4 : 7)
+  func startOfFirstWeek(_ year: Int, mode: Int) -> Int64 {
+    let day = countedDays(year: year, month: 1, day: mode & 1 != mode >> 2 & 1 ? 4 : 7)
     return day - Int64((CivilCalendar.weekday(days: day) + 7 - mode & 1) % 7)
   }
 }

@@ -14,9 +14,13 @@ enum DateFunctions {
       guard !result.isNull || !rules.contains(.strict) else { throw incorrect(a) }
       return result
     },
+    // It begins at feature level 27.
+    MySQLFunction("_date_order", "viii>h") { a in
+      .integer(DateRules(rawValue: a.small(5)).order(a.value(0), as: a.type(3), a.context))
+    },
     MySQLFunction("_str_to_date", "ttiii>m") { a throws(SQLError) in
       let (type, rules) = (a.type(2), DateRules(rawValue: a.small(4)))
-      let date = DateReader.read(a.text(0), by: DateFormat(a.text(1)))
+      let date = DateReader.read(a.text(0), by: DateFormat(a.text(1)), rules)
       let result =
         try type.base == .time
         ? date.map { Int64($0.day) * MySQLMoment.dayLength + $0.time } : rules.moment(date, for: type)?.timestamp
@@ -71,17 +75,17 @@ enum DateFunctions {
     ofFields("monthname", "w>t") { date, _ in formatted(date, "%M") },
     ofFields("date_format", "wt>t") { date, a in
       a.type(1).base == .time ? formatted(time: a.time(0), a.text(3)) : formatted(date, a.text(3))
-    },
+    }.countingDays,
     MySQLFunction("time_format", "ht>t") { a in
       DateFormat(a.text(1)).hasField(among: "YymcdeD") ? .null : formatted(time: a.time(0), a.text(1))
     },
     MySQLFunction("week", "m|i>i", acceptsNull: true) { a in
       a[0].isNull ? .null : StoredValue(a.moment(0)?.week(mode: a.wrapped(1)).week)
-    },
+    }.countingDays,
     MySQLFunction("yearweek", "m|i>i", acceptsNull: true) { a in
       guard !a[0].isNull, let (year, week) = a.moment(0)?.week(mode: a.wrapped(1) | 2) else { return .null }
-      return StoredValue(year * 100 + week)
-    },
+      return StoredValue((year * 100 + week) % (1 << 32))
+    }.countingDays,
     ofFields("_year_month") { date, _ in StoredValue(date.year * 100 + date.month) },
     // EXTRACT with a unit from DAY to MICROSECOND. The hours of a time carry over into days.
     MySQLFunction.withRules("_extract", "wt>i") { a in
@@ -131,7 +135,7 @@ enum DateFunctions {
   }
 
   private static let sums: [MySQLFunction] = [
-    MySQLFunction.withRules("_add", "wtti>m") { a throws(SQLError) in StoredValue(try sum(a)?.end) },
+    MySQLFunction.withRules("_add", "wtti>m") { a throws(SQLError) in StoredValue(try sum(a)?.end) }.countingDays,
     MySQLFunction.withRules("_add_to_time", "wtti>h") { a throws(SQLError) in
       guard let interval = interval(a), interval.months == 0 else { return .null }
       let sum = a.time(0) + interval.microseconds
@@ -158,19 +162,19 @@ enum DateFunctions {
       }
       let end = sum(date, MySQLInterval(microseconds: amount))
       return StoredValue(end.map { MySQLMoment(timestamp: $0).text(digits: digits) })
-    },
+    }.countingDays,
     MySQLFunction.withRules("timediff", "ww>h") { a in
       switch (a.dateOrTime(0, .time), a.dateOrTime(3, .time)) {
       case (.date(let one), .date(let other)) where one.hasTime == other.hasTime:
         let stamps = [one, other].map {
-          $0.month == 0 ? MySQLMoment.range.lowerBound + $0.time : $0.unchecked.timestamp
+          $0.month == 0 ? MySQLMoment.range.lowerBound + $0.time : $0.unchecked.countedTimestamp
         }
         return .integer(MySQLTime.clamped(stamps[0] - stamps[1]))
       case (.time(let one), .time(let other)):
         return .integer(MySQLTime.clamped(MySQLTime.clamped(one) - MySQLTime.clamped(other)))
       default: return .null
       }
-    },
+    }.countingDays,
     MySQLFunction("_date_number", "t>n") { a in .text(MySQLValue(a[0], .timestamp).decimal(a.context).value.text) },
     // Microseconds, the digits to keep, the name of the function, and whether it is a time, which has a sign.
     MySQLFunction("_round_time", "iiti>m") { a in
@@ -185,8 +189,9 @@ enum DateFunctions {
         default: a.text(2) != "floor"
         }
       let result = value - rest + (goesUp && rest > 0 ? step : 0)
+      guard a.dateRules.canRound(value, to: result) else { return .null }
       return isTime ? .integer(MySQLTime.clamped(result) / step * step) : MySQLFunction.timestamp(result)
-    },
+    }.countingDays,
     MySQLFunction("period_add", "ii>i") { a in
       let sum = Int(UInt32(truncatingIfNeeded: months(ofPeriod: a.small(0)) + a.wrapped(1)))
       return StoredValue(a.small(0) == 0 || sum == 0 ? 0 : fullYear(sum / 12) * 100 + sum % 12 + 1)
@@ -215,8 +220,7 @@ enum DateFunctions {
       guard let date = a.value(0).dateFields(a.context, a.dateRules.subtracting(.rounding)), date.month > 0,
         date.day > 0 || a.dateRules.contains(.zeroInDate)
       else { return .null }
-      let last = CivilCalendar.length(ofMonth: date.month, year: date.year)
-      return .integer(CivilCalendar.days(year: date.year, month: date.month, day: last))
+      return .integer(date.unchecked.lastOfMonth)
     },
     // CAST(… AS INTERVAL DAY_SECOND(n)).
     MySQLFunction.withRules("_day_second", "wi>t") { a in
@@ -232,7 +236,7 @@ enum DateFunctions {
         let date = a.value(place).fields(a.context, rules)
         if rules.contains(.strict), date?.isTruncated != false { throw incorrect(a, place) }
         return date ?? WrittenDate(MySQLMoment(timestamp: .min), hasTime: true)
-      }.sorted { ($0.year, $0.month, $0.day, $0.time) < ($1.year, $1.month, $1.day, $1.time) }
+      }.sorted { $0.order < $1.order }
       guard let date = a.small(0) < 0 ? dates.first : dates.last, date.isPossible else { return .null }
       return try stored(rules.moment(date, for: a.type(2))?.timestamp, as: a.type(2), a.context)
     },

@@ -3,11 +3,13 @@ import SQLTypes
 /// Reads a text by the format of STR_TO_DATE. Fields that the text lacks are zero.
 struct DateReader {
   private var rest: ArraySlice<UInt8>
+  private let rules: DateRules
+  private var zero: MySQLMoment { MySQLMoment(timestamp: .min).following(rules) }
   /// By the format's letter. Of several letters for one field, such as `%m` and `%b`, only one is used.
   private var fields: [Character: Int] = [:]
 
-  static func read(_ text: String, by format: DateFormat) -> WrittenDate? {
-    var reader = DateReader(rest: Array(text.utf8)[...])
+  static func read(_ text: String, by format: DateFormat, _ rules: DateRules) -> WrittenDate? {
+    var reader = DateReader(rest: Array(text.utf8)[...], rules: rules)
     for (letter, isField) in format.parts where isField || !letter.isWhitespace {
       reader.rest = reader.rest.drop(while: isBlank)
       if reader.rest.isEmpty { break }
@@ -67,14 +69,15 @@ struct DateReader {
   private var date: WrittenDate? {
     guard (1...12).contains(fields["h"] ?? 1), zip("mdHisw", [12, 31, 23, 59, 59, 6]).allSatisfy({ self[$0] <= $1 })
     else { return nil }
-    var date = WrittenDate(MySQLMoment(timestamp: .min), hasTime: true)
+    var date = WrittenDate(zero, hasTime: true)
     (date.year, date.month, date.day) = (self["Y"], self["m"], self["d"])
     if self["j"] > 0 {
-      let days = CivilCalendar.days(year: self["Y"], month: 1, day: 1) + Int64(self["j"] - 1)
+      let days = zero.countedDays(year: self["Y"], month: 1, day: 1) + Int64(self["j"] - 1)
+      guard rules.canReach(days * MySQLMoment.dayLength) else { return nil }
       (date.year, date.month, date.day) = CivilCalendar.date(days: days)
     }
     if let week = "UuVv".first(where: { fields[$0] != nil }), fields["w"] != nil {
-      guard let days = day(inWeek: week) else { return nil }
+      guard let days = day(inWeek: week), rules.canReach(days * MySQLMoment.dayLength) else { return nil }
       (date.year, date.month, date.day) = CivilCalendar.date(days: days)
     }
     let hour = fields["h"].map { $0 % 12 + 12 * self["p"] } ?? self["H"]
@@ -88,7 +91,7 @@ struct DateReader {
     let yearField: Character = week == "V" ? "X" : week == "v" ? "x" : "Y"
     guard let year = fields[yearField], (yearField == "Y" ? 0...53 : 1...53).contains(self[week]) else { return nil }
     let mode = week.isUppercase ? 0 : 1
-    return MySQLMoment.startOfFirstWeek(year, mode: mode) + Int64((self[week] - 1) * 7 + (self["w"] + 7 - mode) % 7)
+    return zero.startOfFirstWeek(year, mode: mode) + Int64((self[week] - 1) * 7 + (self["w"] + 7 - mode) % 7)
   }
 }
 

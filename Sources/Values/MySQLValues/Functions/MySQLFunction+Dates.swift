@@ -1,7 +1,7 @@
 import SQLTypes
 
 extension MySQLFunction {
-  static let dates = fields + sums + makers
+  static let dates = (days + sums).map(\.countingDays) + times + makers
 
   static let second = MySQLMoment.second
   private static let day = MySQLMoment.dayLength
@@ -17,13 +17,26 @@ extension MySQLFunction {
 
   /// A function whose arguments are followed by `DateRules`, except in stored expressions from before feature level 25.
   static func withRules(_ names: String, _ signature: String, _ body: @escaping Body) -> MySQLFunction {
-    let count = signature.dropLast(2).reduce(0) { $0 + ($1 == "w" ? 3 : 1) }
-    var function = MySQLFunction(names, signature) { given throws(SQLError) in
+    var function = MySQLFunction(names, signature, body).readingRules
+    function.takesDateRules = true
+    return function
+  }
+
+  /// The same function with `countsDays`.
+  var countingDays: MySQLFunction {
+    var function = takesDateRules ? self : readingRules
+    function.countsDays = true
+    return function
+  }
+
+  private var readingRules: MySQLFunction {
+    let count = signature.dropLast(2).filter(\.isLetter).reduce(0) { $0 + ($1 == "w" ? 3 : 1) }
+    var function = self
+    function.body = { [body] given throws(SQLError) in
       var a = given
       a.dateRules = DateRules(rawValue: a.small(count))
-      return try body(a)
+      return try body?(a) ?? .null
     }
-    function.takesDateRules = true
     return function
   }
 
@@ -31,17 +44,18 @@ extension MySQLFunction {
     StoredValue(value.flatMap { MySQLMoment.range.contains($0) ? $0 : nil })
   }
 
-  private static let fields: [MySQLFunction] = [
+  private static let days: [MySQLFunction] = [
     ofDate("dayofweek") { date, _ in StoredValue(date.weekday + 1) },
     ofDate("weekday") { date, _ in StoredValue((date.weekday + 6) % 7) },
-    ofDate("dayofyear") { date, _ in StoredValue(CivilCalendar.dayOfYear(days: date.days)) },
+    ofDate("dayofyear") { date, _ in StoredValue(date.dayOfYear) },
     ofDate("weekofyear") { date, _ in StoredValue(date.week(mode: 3).week) },
-    ofDate("to_days") { date, _ in .integer(date.days + epochDay) },
-    ofDate("to_seconds") { date, _ in .integer((date.timestamp + epochDay * day) / second) },
+    ofDate("to_days") { date, _ in .integer(date.countedDays + epochDay) },
+    ofDate("to_seconds") { date, _ in .integer((date.countedTimestamp + epochDay * day) / second) },
     ofDate("dayname", "m>t") { date, _ in .text(DateFormat("%W").text(date)) },
-    ofDate("last_day", "m>d") { date, _ in
-      .integer(date.days + Int64(CivilCalendar.length(ofMonth: date.month, year: date.year) - date.day))
-    },
+    ofDate("last_day", "m>d") { date, _ in .integer(date.lastOfMonth) },
+  ]
+
+  private static let times: [MySQLFunction] = [
     MySQLFunction("hour", "h>i") { a in .integer(abs(a.time(0)) / second / 3600) },
     MySQLFunction("minute", "h>i") { a in .integer(abs(a.time(0)) / second / 60 % 60) },
     MySQLFunction("second", "h>i") { a in .integer(abs(a.time(0)) / second % 60) },
@@ -52,12 +66,14 @@ extension MySQLFunction {
   ]
 
   private static let sums: [MySQLFunction] = [
-    ofDate("datediff", "mm>i") { date, a in StoredValue(a.moment(1).map { date.days - $0.days }) },
+    ofDate("datediff", "mm>i") { date, a in StoredValue(a.moment(1).map { date.countedDays - $0.countedDays }) },
     MySQLFunction("timestampdiff", "tmm>i") { a in
       guard let start = a.moment(1), let end = a.moment(2), let unit = MySQLInterval.units[a.text(0)] else {
         return .null
       }
-      guard unit.months > 0 else { return .integer((end.timestamp - start.timestamp) / unit.microseconds) }
+      guard unit.months > 0 else {
+        return .integer((end.countedTimestamp - start.countedTimestamp) / unit.microseconds)
+      }
       var months = (end.year - start.year) * 12 + end.month - start.month
       if months > 0, (end.day, end.time) < (start.day, start.time) { months -= 1 }
       if months < 0 && (start.day, start.time) < (end.day, end.time) { months += 1 }

@@ -19,10 +19,12 @@ package struct MySQLFunction: Sendable {
   let signature: String
   /// SQLite's SQL with `$1`, `$2` …, for a function without a body.
   package private(set) var sql: String?
-  private(set) var body: Body?
+  var body: Body?
   private(set) var acceptsNull = false
   /// Whether `DateRules` can follow its arguments.
   package internal(set) var takesDateRules = false
+  /// Whether it needs `DateRules.commonYearZero` even for arguments that are dates already.
+  package internal(set) var countsDays = false
 
   package init(_ names: String, _ signature: String, acceptsNull: Bool = false, _ body: Body?) {
     self.names = names.split(separator: ",").map(String.init)
@@ -100,9 +102,9 @@ package struct MySQLFunction: Sendable {
     },
     MySQLFunction("_existing_date", "tii>t") { a throws(SQLError) in
       let value = MySQLValue(a[0], a.type(1))
-      guard let date = value.writtenDate(a.context), date.month > 0, date.day > 0, date.moment == nil else {
-        return a[0]
-      }
+      var date = value.writtenDate(a.context)
+      date?.hasCommonYearZero = true
+      guard date?.isPossible == false else { return a[0] }
       throw SQLError(
         .featureNotSupported, "The invalid date '\(value.text())' is not supported, even with ALLOW_INVALID_DATES")
     },
@@ -147,7 +149,9 @@ package struct MySQLArguments {
   }
 
   /// nil for the zero date.
-  func moment(_ place: Int) -> MySQLMoment? { integer(place) == .min ? nil : MySQLMoment(timestamp: integer(place)) }
+  func moment(_ place: Int) -> MySQLMoment? {
+    integer(place) == .min ? nil : MySQLMoment(timestamp: integer(place)).following(dateRules)
+  }
 
   package func type(_ place: Int) -> SQLType {
     SQLType(oid: UInt32(clamping: integer(place)), modifier: Int32(clamping: integer(place + 1)))

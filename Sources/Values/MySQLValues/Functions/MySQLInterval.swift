@@ -4,6 +4,8 @@ import SQLTypes
 package struct MySQLInterval {
   var months: Int64 = 0
   var microseconds: Int64 = 0
+  /// Whether its unit is a month or longer, even if the amount is zero.
+  var isOfMonths = false
 
   static let units: [String: MySQLInterval] = [
     "year": .init(months: 12), "quarter": .init(months: 3), "month": .init(months: 1),
@@ -31,8 +33,11 @@ package struct MySQLInterval {
     guard month >= 0, var sum = MySQLMoment(year: month / 12, month: month % 12 + 1, day: 1, time: date.time) else {
       return nil
     }
-    sum.day = min(date.day, CivilCalendar.length(ofMonth: sum.month, year: sum.year))
-    return sum.timestamp + microseconds
+    sum.hasCommonYearZero = date.hasCommonYearZero
+    sum.day = min(date.day, sum.monthLength)
+    if isOfMonths { return sum.timestamp }
+    let end = sum.countedTimestamp + microseconds
+    return !date.hasCommonYearZero || DateRules.commonYearZero.canReach(end) ? end : nil
   }
 }
 
@@ -42,6 +47,7 @@ extension MySQLInterval {
     var fields = Self.fields(a.text(2))
     var sign = a.integer(3).signum()
     var amounts: [Int64?]
+    isOfMonths = fields.contains { Self.units[$0]?.microseconds == 0 }
     if fields == ["second"] {
       (fields, amounts) = (["microsecond"], [a.microseconds(1)])
     } else if fields.count == 1 {

@@ -63,3 +63,8 @@ SET NAMES latin1;
 SELECT hex(column_create(1, 'x', 2, repeat('y', 2))) a;
 --> [a text]
 --> 0002000100030200130878087979
+SELECT column_json(column_create('a"b', 1)) a;
+--> [a text]
+--> {"a"b":1}
+-- differs: MariaDB writes invalid JSON, so it is refused
+--< ERROR 1235 42000: COLUMN_JSON of a name with a double quote, backslash or control character is not supported

@@ -139,6 +139,16 @@ GRANT SELECT ON compat.t TO eva;
 --> OK
 DROP USER eva;
 --> OK
+CREATE USER eva@localhost;
+--> OK
+SELECT @@warning_count AS n;
+--> [n int]
+--> 0
+-- differs: a warning says that the host is ignored
+--< [n int]
+--< 1
+DROP USER eva@localhost;
+--> OK
 EXPLAIN FORMAT=TREE SELECT * FROM t;
 --> ERROR 1791 HY000: Unknown EXPLAIN/ANALYZE format name: 'TREE'
 -- differs: EXPLAIN

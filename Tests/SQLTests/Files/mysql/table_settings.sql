@@ -55,3 +55,23 @@ UPDATE stamp SET n = 1;
 SELECT n, concat(@hours) = '13 13' AS seen FROM stamp;
 --> [n int | seen int]
 --> 1313 | 1
+CREATE TABLE lap (id int PRIMARY KEY, at varchar(30), s int AS (second(at)) STORED, twice int AS (id * 2) STORED);
+--> OK
+SET sql_mode = 'TIME_ROUND_FRACTIONAL';
+--> OK
+INSERT INTO lap (id, at) VALUES (1, '10:00:00');
+--> OK, 1 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 0
+-- differs: a warning says that the stored column ignores the mode
+--< [n int]
+--< 1
+UPDATE lap SET at = '10:00:01';
+--> OK, 1 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 0
+-- differs: a warning says that the stored column ignores the mode
+--< [n int]
+--< 1

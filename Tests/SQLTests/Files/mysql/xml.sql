@@ -73,3 +73,10 @@ SELECT extractvalue('<p/><q>x</q>', '/p/following-sibling::q') a;
 --> ""
 -- differs: MariaDB takes the axes that it lacks for the axis of children
 --< ERROR 1235 42000: The XPath axis 'following-sibling' is not supported
+-- An integer is read without a sign, and then used with one.
+SELECT extractvalue('<a/>', '18446744073709551615') a, extractvalue('<a/>', '99999999999999999999999') b,
+  extractvalue('<a/>', '-9223372036854775809') c;
+--> [a text | b text | c text]
+--> -1 | -1 | 9223372036854775807
+SELECT extractvalue('<a/>', '-9223372036854775808');
+--> ERROR 1690 22003: BIGINT value is out of range in '--9223372036854775808'
