@@ -84,5 +84,7 @@ UPDATE visit SET amount = 1;
 SELECT COUNT(*) AS n FROM visit;
 --> [n int]
 --> 6
+-- differs in pieces: a row without a key cannot be followed to another piece
+--< ERROR 1213 40001: a row that this transaction has written was moved to another piece after its snapshot
 COMMIT;
 --> OK
