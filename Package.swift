@@ -382,7 +382,7 @@ let package = Package(
         target(
           "Writes",
           [
-            "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints", "Metadata", "PlanAdmission",
+            "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints", "Metadata", "PlanAdmission",
             "Planning", "PreparedStatements", "Queries", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTypes",
             "SessionCore", "SessionModel", "ShardClient", "TableLocking", "TransactionSteps", "WriteRequests",
           ]),

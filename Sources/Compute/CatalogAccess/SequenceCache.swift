@@ -36,10 +36,19 @@ package final class SequenceCache {
     var count: Int64
     /// Statements that ask from then on, by `Loop.now`, must renew the range first.
     var expiresAt: UInt64
-    /// The value that `giveBack` accepts.
-    var lastTaken: Int64?
+    /// Only this claim has used values above `kept`.
+    var claim: Claim?
+    var kept: Int64 = 0
+
+    mutating func noteUse(by user: Claim?) {
+      if user == nil || user != claim { (claim, kept) = (user, last &- remaining) }
+    }
   }
 
+  /// Identifies a statement that may give values back.
+  package struct Claim: Equatable { fileprivate var number: UInt64 }
+
+  private var lastClaim = Claim(number: 0)
   private let metadata: any MetadataAccess
   private var ranges: [ObjectID: Range] = [:]
   /// Sessions that wait for a reservation in progress, by sequence, instead of making another one.
@@ -92,11 +101,11 @@ package final class SequenceCache {
   /// Skips the reserved values up to one that a row was given by hand.
   ///
   /// - Returns: how many more have to be reserved to get there; nil if none.
-  package func pass(_ value: Int64, _ id: ObjectID) -> Int64? {
+  package func pass(_ value: Int64, _ id: ObjectID, for claim: Claim? = nil) -> Int64? {
     guard let sequence = metadata.image.sequenceOfAnyone(id), sequence.increment == 1, sequence.minimum > 0,
       value <= sequence.maximum
     else { return nil }
-    if value >= ranges[id]?.lastTaken ?? .max { ranges[id]?.lastTaken = nil }
+    if value > ranges[id]?.kept ?? .max { ranges[id]?.noteUse(by: claim) }
     if let range = ranges[id], value >= range.next {
       let skipped = min(range.remaining, value &- range.next &+ 1)
       ranges[id]?.next &+= skipped
@@ -104,6 +113,11 @@ package final class SequenceCache {
     }
     let last = sequence.lastReserved ?? sequence.resumesAt - 1
     return value > last ? value - last : nil
+  }
+
+  /// Whether `pass` certainly needs no further reservation.
+  package func isReserved(_ value: Int64, _ id: ObjectID) -> Bool {
+    metadata.image.sequenceOfAnyone(id).map { value <= $0.lastReserved ?? $0.resumesAt &- 1 } ?? true
   }
 
   /// Whether another loop may still hand out a value that this one has passed.
@@ -128,23 +142,29 @@ package final class SequenceCache {
   }
 
   /// The value that `upcoming` or `available` has just promised, even if its range has expired since.
-  package func take(_ id: ObjectID) -> Int64? {
+  package func take(_ id: ObjectID, for claim: Claim? = nil) -> Int64? {
     guard unused(id) > 0, var range = ranges[id] else { return nil }
     let value = range.next
+    range.noteUse(by: claim)
     range.remaining -= 1
-    range.lastTaken = value
     if range.remaining > 0 { range.next += range.increment }
     ranges[id] = range
     givenCount &+= 1
     return value
   }
 
-  /// Hands out the last values again, if nothing has followed them. No row may have one of them.
-  package func giveBack(_ values: ClosedRange<Int64>, _ id: ObjectID) {
-    guard let range = ranges[id], range.lastTaken == values.upperBound, waiting[id] == nil else { return }
-    ranges[id]?.next = values.lowerBound
-    ranges[id]?.remaining = range.remaining + Int64(values.count)
-    ranges[id]?.lastTaken = nil
+  package func newClaim() -> Claim {
+    lastClaim.number += 1
+    return lastClaim
+  }
+
+  /// Hands out the claim's taken and skipped values above this one again, if nobody else has used later ones. No row may have one of them.
+  package func giveBack(above value: Int64, _ id: ObjectID, for claim: Claim) {
+    guard let range = ranges[id], range.claim == claim, range.increment == 1, waiting[id] == nil,
+      case let end = max(value, range.kept), end < range.last &- range.remaining
+    else { return }
+    ranges[id]?.next = end + 1
+    ranges[id]?.remaining = range.last - end
   }
 
   /// The same for the values that a session has taken, in their order: the last ones that have no gap between them.
@@ -255,11 +275,12 @@ package final class SequenceCache {
       let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? unused(id) : 0
       // Every reservation wakes all nodes, so the next one also covers the sessions that have waited for this one.
       let wanted = max(count, Int64(waiting[id]?.count ?? 0) * min(demand, Self.maximumRange))
+      let continued = ranges[id].flatMap { $0.last &+ 1 == first && $0.definition == Self.essence(current) ? $0 : nil }
       ranges[id] = Range(
         next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
         nextCount: min(wanted, Self.maximumRange / 2) * 2,
         definition: Self.essence(current), reservedAt: Loop.now, last: last, count: left + reserved,
-        expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds)
+        expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds, claim: continued?.claim, kept: continued?.kept ?? 0)
     }
   }
 

@@ -118,6 +118,9 @@ package struct ForeignKeyChecks {
     guard !missing.isEmpty,
       let key = checksOverwrittenRows(reference) ? missing.first : try await used(missing, reference).first
     else { return }
+    if let table = access.image.tables[reference.tableID] {
+      access.note(RefusedRows(with: missing, in: reference.key.columns, of: table))
+    }
     try refuseMissing(key, reference)
   }
 

@@ -24,6 +24,8 @@ package protocol KeyAccess {
   func checksReferences(of table: ObjectID) -> Bool
   /// nil if errors must not show the table's values.
   func detail(for table: TableDefinition) -> ViolationDetail?
+  /// Comes before the error about these rows.
+  func note(_ refused: RefusedRows)
   /// Computes the expressions of an index for rows.
   func evaluate(_ rows: [[PlanParameter]]) async throws(SQLError) -> [[StoredValue]]
 

@@ -38,7 +38,9 @@ package struct UniqueKeyChecks {
   func check(_ values: [Value], _ index: IndexDefinition) async throws(SQLError) {
     guard let table = access.image.tables[index.tableID] else { return }
     for (own, values) in byGlobalIndex(values, index, table) {
-      if let found = try await firstConflict(values, own) { throw violation(found, index, table) }
+      guard let found = try await firstConflict(values, own) else { continue }
+      access.note(RefusedRows(with: [found], in: index.parts.map(\.column), of: table))
+      throw violation(found, index, table)
     }
   }
 

@@ -73,6 +73,7 @@ extension MySQLBackend {
     var bound = bound
     for repeats in 0... {
       defer { (generatedKeys.unsent, generatedKeys.acrossPieces) = ([], [:]) }
+      defer { if bound.command.kind == .insert { session.writes.forgetNumbering() } }
       do { return try await executeOnce(bound, consume: consume) } catch {
         if error.sqlState == .valueNeedsWarning, case .update(var update)? = bound.command.tree,
           update.mysql?.mode.insert(.warns).inserted == true
@@ -85,22 +86,12 @@ extension MySQLBackend {
           // The statement is undone. Its next values come from a new range above all rows.
           session.services.sequences.discard(sequence)
         } else {
-          giveBackGeneratedValue(of: bound.command, after: error)
+          if bound.command.kind == .insert { session.writes.giveBackValues(after: error) }
           throw error
         }
         try await endTransactionUnless(start.restore)
       }
     }
-  }
-
-  /// InnoDB generates no value for a single row that violates NOT NULL or a check.
-  private func giveBackGeneratedValue(of command: PreparedCommand, after error: SQLError) {
-    guard command.kind == .insert, [.checkViolation, .notNullViolation].contains(error.sqlState),
-      case .insert(let insert)? = command.tree, insert.onConflict == nil,
-      command.analyzed?.dependencies.runsRoutines == false,
-      let value = session.state.sequences.firstOfStatement, let id = session.state.sequences.last
-    else { return }
-    session.services.sequences.giveBack(value...value, id)
   }
 
   /// After an UPDATE of an AUTO_INCREMENT column, the next generated value is above those that it has set.
@@ -135,6 +126,7 @@ extension MySQLBackend {
 
   /// Checks that the statement may run, and begins it.
   func open(_ command: PreparedCommand) throws(SQLError) -> OpenStatement {
+    if command.kind == .insert { session.writes.forgetNumbering() }
     let dependencies = command.analyzed?.dependencies
     let usesTables = dependencies?.tables.isEmpty != true || dependencies?.runsRoutines == true
     if usesTables || dependencies?.readsMySQLSystemViews == true, completion.warnings == 0 { warnings = [] }

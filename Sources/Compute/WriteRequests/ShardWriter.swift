@@ -1,5 +1,6 @@
 import Coordination
 import EventLoop
+import KeyConstraints
 import Metadata
 import PlanAdmission
 import SQLPlan
@@ -22,6 +23,8 @@ package final class ShardWriter {
   package private(set) var waitsForLocks = true
   /// See `ShardRequest.givesWay`.
   package private(set) var givesWay = false
+  /// Those of the last violation.
+  package var refusedRows: RefusedRows?
 
   package init(_ session: SessionState, _ transactions: TransactionControl, _ admission: Admission) {
     self.session = session

@@ -70,6 +70,7 @@ extension ShardWrites {
     else { return nil }
     let copies = Dictionary(uniqueKeysWithValues: zip(global.columns, entry.dropFirst(global.firstCopy)))
     let values = global.enforcesUniqueness ? global.values(in: entry) : index.parts.map { copies[$0.column] ?? .null }
+    writer.refusedRows = RefusedRows(with: [values], in: index.parts.map(\.column), of: table)
     return explain(.duplicate(in: index, of: table, image), values, index, table)
   }
 

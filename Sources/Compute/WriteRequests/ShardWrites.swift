@@ -315,11 +315,14 @@ package struct ShardWrites {
     }
     var row = violation.failingRow
     if row.count == table.columns.count { row = table.inColumnOrder(row) }
-    if row.isEmpty, chunk.sources.indices.contains(violation.fragment) {
+    if chunk.sources.indices.contains(violation.fragment) {
       let (source, firstRow) = chunk.sources[violation.fragment]
       let index = firstRow + violation.parameterRow
-      if source.isInsert, source.rows.indices.contains(index) { row = source.rows[index] }
-      if source.isInsert, let parameters = chunk.parameters { row = (try? RowCodec.decode(parameters)) ?? [] }
+      var sent = source.isInsert && source.rows.indices.contains(index) ? source.rows[index] : []
+      if source.isInsert, let parameters = chunk.parameters { sent = (try? RowCodec.decode(parameters)) ?? [] }
+      if row.isEmpty { row = sent }
+      // An upsert may have failed in the row that it updates.
+      writer.refusedRows = RefusedRows(with: [source.kind == .insert ? sent : row], in: table.columns.indices.map { $0 + 1 }, of: table)
     }
     guard violation.kind != .unique else {
       return duplicate(worded, row, in: table, by: chunk.sources.dropFirst(max(0, violation.fragment)).first?.fragment)

@@ -1,8 +1,10 @@
+import CatalogAccess
+import KeyConstraints
 import Metadata
 import SQLPlan
 import SQLTypes
 
-/// The AUTO_INCREMENT values that InnoDB would reserve for a statement of several rows: one for each row of VALUES, and otherwise
+/// The AUTO_INCREMENT values that InnoDB would reserve for a statement: one for each row of VALUES, and otherwise
 /// blocks of 1, 2, 4 …. Kunlog leaves its counter at the same value, so that a script generates the same keys on both.
 final class ReservedValues {
   private struct Blocks {
@@ -15,6 +17,8 @@ final class ReservedValues {
     /// The last reserved value; 0 before the first block.
     private(set) var end: Int64 = 0
     private var nextSize: Int64 = 1
+
+    var counter: Int64 { max(end, used) }
 
     init(expected: Int) { self.expected = Int64(expected) }
 
@@ -33,16 +37,34 @@ final class ReservedValues {
     }
   }
 
+  let claim: SequenceCache.Claim
   private var blocks: Blocks
   /// The values that were taken from the sequence.
   private var runs: [ClosedRange<Int64>] = []
-  /// Whether the statement passes the value of a skipped row on to the next row.
-  private var reusesValues = false
+  private var reuse: InsertPlan.AutoIncrement.Reuse?
   /// The number of rows with a generated value that may yet be skipped.
   private var openRows = 0
+  /// The explicit values of such rows.
+  private var openValues: Set<Int64> = []
+  /// The last numbered rows, each with the counter that it leaves if it fails in a value or in a key.
+  private var recent: [(row: [StoredValue], afterValue: Int64, afterKey: Int64)] = []
+  private let keptRows: Int
+  /// The first generated value that `note` has seen.
+  private(set) var firstWritten: Int64?
 
   /// - Parameter rowCount: 0 if it is not known.
-  init(rowCount: Int) { blocks = Blocks(expected: rowCount) }
+  init(rowCount: Int, claim: SequenceCache.Claim) {
+    (blocks, self.claim, keptRows) = (Blocks(expected: rowCount), claim, max(rowCount, 100))
+  }
+
+  /// The highest value that a row has or may get explicitly; nil before the first generated one.
+  var highestUsed: Int64? { runs.isEmpty ? nil : max(blocks.used, openValues.max() ?? 0) }
+
+  /// The last consecutive values that were taken.
+  var lastRun: ClosedRange<Int64>? { runs.last }
+
+  /// The statement needs no higher value so far.
+  var highestNeeded: Int64 { max(blocks.used, runs.last?.upperBound ?? 0) }
 
   /// How many reserved values would be left after so many more rows; 0 near the end of the sequence.
   func spare(after count: Int, of sequence: SequenceDefinition?) -> Int64 {
@@ -54,10 +76,10 @@ final class ReservedValues {
     return spare
   }
 
-  /// Records a row's generated value.
-  func take(_ value: Int64, reusesValues: Bool) {
-    self.reusesValues = reusesValues
-    guard value > 0 else { return }
+  /// Records a row with its generated value.
+  func take(_ row: [StoredValue], _ automatic: InsertPlan.AutoIncrement) {
+    guard let value = row[automatic.column].integerValue, value > 0 else { return }
+    let before = blocks.counter
     if let run = runs.last, run.upperBound == value - 1 {
       runs[runs.count - 1] = run.lowerBound...value
     } else {
@@ -66,45 +88,70 @@ final class ReservedValues {
       blocks.used = value - 1
     }
     blocks.refill()
-    openRows += 1
-    if !reusesValues { assumeWritten() }
+    (openRows, reuse) = (openRows + 1, automatic.reuse)
+    if reuse == nil { assumeWritten() }
+    recent.append((row, before, blocks.counter))
   }
 
-  /// Records rows with explicit values.
-  func pass(_ values: [Int64]) {
-    assumeWritten()
-    blocks.used = max(blocks.used, values.max() ?? 0)
-    if blocks.end > 0 { blocks.expected -= Int64(values.count) }
+  /// Records a row with an explicit value. As in InnoDB, a duplicate advances the counter only if it comes from a query.
+  func pass(_ row: [StoredValue], _ automatic: InsertPlan.AutoIncrement) {
+    guard let value = row[automatic.column].integerValue else { return }
+    let before = blocks.counter
+    if automatic.reuse != nil { openValues.insert(value) }
+    if automatic.reuse == nil || automatic.rowCount == 0 { blocks.used = max(blocks.used, value) }
+    if blocks.end > 0 { blocks.expected -= 1 }
+    recent.append((row, before, automatic.rowCount == 0 ? blocks.counter : before))
   }
 
-  /// A generated value's place, from 1, among consecutive ones of the statement; nil if its row must keep it.
+  /// Keeps the rows of a long statement from filling the memory.
+  func forgetRows() { if recent.count >= keptRows { recent = [] } }
+
+  /// A generated value's place, from 1, among consecutive ones of the statement; nil if the tablet must not change it.
   func rank(of value: Int64) -> Int64? {
-    reusesValues ? runs.last { $0.contains(value) }.map { value - $0.lowerBound + 1 } : nil
+    reuse == .byTablet ? runs.last { $0.contains(value) }.map { value - $0.lowerBound + 1 } : nil
   }
 
   /// Records the keys of inserted and updated rows.
   func note(written keys: [StoredValue]) {
-    for case .integer(let key) in keys where key > blocks.used && runs.last?.contains(key) == true {
+    for case .integer(let key) in keys {
+      guard !openValues.contains(key) else {
+        blocks.used = max(blocks.used, key)
+        continue
+      }
+      if firstWritten == nil, runs.contains(where: { $0.contains(key) }) { firstWritten = key }
+      guard key > blocks.used, runs.last?.contains(key) == true else { continue }
       openRows = max(0, openRows - 1)
       blocks.use(Int(key - blocks.used))
     }
   }
 
   /// The other rows so far were not inserted.
-  func noteSkipped() { blocks.expected -= Int64(exchange(&openRows, with: 0)) }
+  func noteSkipped() {
+    blocks.expected -= Int64(exchange(&openRows, with: 0))
+    openValues = []
+  }
 
-  private func assumeWritten() { blocks.use(exchange(&openRows, with: 0)) }
+  private func assumeWritten() {
+    blocks.use(exchange(&openRows, with: 0))
+    if let highest = openValues.max() { blocks.used = max(blocks.used, highest) }
+  }
 
-  /// The value at which the counter should be left, and the last one that was taken; nil if none was.
-  func finish() -> (end: Int64, last: Int64)? {
+  /// The value at which the counter should be left.
+  func finish() -> Int64 {
     assumeWritten()
-    return runs.last.map { (max(blocks.end, blocks.used), $0.upperBound) }
+    return blocks.counter
+  }
+
+  /// The same if the statement has failed at these rows; nil if they are not among the recent ones.
+  func counter(after refused: RefusedRows?, _ error: SQLError) -> Int64? {
+    let matches = refused?.places(in: recent.map(\.row)).map { recent[$0] } ?? (recent.count == 1 ? recent : [])
+    // Of the statement's rows with the same unique value, the second one fails.
+    let failed = matches.prefix(error.sqlState == .uniqueViolation ? 2 : 1).last
+    return error.isAboutValue ? failed?.afterValue : failed?.afterKey
   }
 }
 
-extension InsertPlan.AutoIncrement {
-  /// The parts in which a query's rows are inserted. Only when the others are written is it known whether the last one begins a block.
-  func parts<Row>(of rows: [Row]) -> [[Row]] {
-    reusesValues && rows.count > 1 ? [rows.dropLast(), rows.suffix(1)] : [rows]
-  }
+extension SQLError {
+  /// Whether InnoDB would find this violation before it generates the row's value.
+  var isAboutValue: Bool { [.checkViolation, .notNullViolation].contains(sqlState) }
 }

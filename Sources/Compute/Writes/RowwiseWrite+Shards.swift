@@ -145,6 +145,23 @@ extension RowwiseWrite {
   /// Returns the rows that were inserted. ON CONFLICT also applies to those whose value another piece has.
   func insertUnlessInConflict(_ changes: [Change]) async throws -> [Change] {
     outcome.offered += changes.count
+    guard let renumbered else { return try await insertNumbered(changes) }
+    var written: [Change] = []
+    let before = changes.count > 1 ? keys : nil
+    try await writes.closingGaps(in: changes.compactMap(\.new), renumbered) { rows in
+      if let before { keys = before }
+      written = try await insertNumbered(rows.map { Change(event: .insert, new: $0) })
+      return written.compactMap { $0.new?[renumbered.column] }
+    }
+    return written
+  }
+
+  /// The column for `closingGaps`, if that has work to do.
+  private var renumbered: InsertPlan.AutoIncrement? {
+    if case .rows(_, let automatic?) = plan.source, automatic.reuse == .byComputeNode { automatic } else { nil }
+  }
+
+  private func insertNumbered(_ changes: [Change]) async throws -> [Change] {
     guard let insertion = plan.insertion, !insertion.guardedKeys.isEmpty else { return try await sendInserts(changes) }
     let speculation = SpeculativeInsert(plan: insertion, parameters: parameters, writes: writes, scope: scope)
     var written: [Change] = []
@@ -167,7 +184,12 @@ extension RowwiseWrite {
     try await speculation.inParts(of: changes.count) { part, _ in
       let (rows, before) = (changes[part].compactMap(\.new), (affected: outcome.affected, offered: outcome.offered))
       let written: Set<Int>
-      if let sent = try await speculation.insert(rows, isRepeated: false) {
+      var sent: WriteOutcome?
+      try await writes.closingGaps(in: rows, renumbered) { numbered in
+        sent = try await speculation.insert(numbered, isRepeated: false)
+        return renumbered.flatMap { automatic in sent?.rows?.rows.map { $0[automatic.column] } } ?? []
+      }
+      if let sent {
         try await record(accept(sent))
         (outcome.affected, written) = (before.affected + sent.affected, Set(sent.rowNumbers))
       } else {

@@ -51,8 +51,8 @@ package final class RowwiseWrite {
   package var keys: [Trigger.Kind: CheckedKeys] = [:]
   /// The rows that INSERT … ON CONFLICT has written.
   var upserted: Set<[StoredValue]> = []
-  /// Their values of AUTO_INCREMENT.
-  private var writtenKeys: [StoredValue] = []
+  /// The last one's value of AUTO_INCREMENT.
+  private var lastKey: StoredValue?
   /// Takes the place of `upserted` for `RowwisePlan.upsert`.
   var arbiter: InsertArbiter?
   /// The rows of the search, locked.
@@ -137,12 +137,13 @@ package final class RowwiseWrite {
       defer { writes.endReservation(reservation) }
       try await forEachProposal { given in
         let rows = if let rules { try await rules.unreplaced(given, of: self) } else { given }
-        try await insert(writes.completed(rows))
-        if let automatic, automatic.isReturned { writes.settle(automatic, writtenKeys: []) }
+        var rest = try await writes.completed(rows, counting: automatic)[...]
+        repeat {
+          try await insert(writes.nextPart(of: &rest, automatic))
+          if let automatic { writes.settle(automatic, writtenKeys: []) }
+        } while !rest.isEmpty
       }
-      if let automatic, automatic.isReturned {
-        writes.note(writtenKeys: writtenKeys, outcome, automatic)
-      }
+      if let automatic, automatic.isReturned || automatic.reuse != nil { writes.note(lastKey: lastKey, outcome, automatic) }
     }
   }
 
@@ -153,16 +154,14 @@ package final class RowwiseWrite {
       for group in plan.isStepwise ? rows.map({ [$0] }) : [rows] {
         try await body(group.map { $0.map { $0.bound(parameters) } })
       }
-    case .rows(.query(let query, let slots), let automatic):
+    case .rows(.query(let query, let slots), _):
       var queries = writes.queries
       queries.isStepwise = plan.isStepwise
       let source = try await queries.openForInsert(query, parameters, scope)
       defer { source.close() }
       let slices = RowSlices(source, scope.cancellation, size: batchRows)
       while let rows = try await slices.next() {
-        for part in automatic?.parts(of: rows) ?? [rows] {
-          try await body(part.map { row in slots.map { $0.parameter(row, parameters) } })
-        }
+        try await body(rows.map { row in slots.map { $0.parameter(row, parameters) } })
         if plan.isStepwise { (source as? LocalSource)?.enter(session.localContext) }
       }
     case .rows(.rows, _), .search: break
@@ -468,10 +467,10 @@ package final class RowwiseWrite {
     }
     if plan.skipping == nil { try await check(.written, changes) }
     if let rules { try await rules.note(written: changes, of: self) }
-    if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
+    if case .rows(_, let automatic?) = plan.source {
       let keys = changes.compactMap { $0.new?[automatic.column] }
       writes.reservations[automatic.sequence]?.note(written: keys)
-      writtenKeys = writes.notable(writtenKeys + keys)
+      lastKey = keys.last ?? lastKey
     }
     for change in changes {
       let counting = change.event == .update ? plan.counting : nil

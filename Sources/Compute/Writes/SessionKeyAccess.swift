@@ -24,6 +24,8 @@ struct SessionKeyAccess: KeyAccess {
   var letsKeysChangeRows: Bool { session.dialect.letsKeysChangeRows || session.isAltering }
   var deferred: DeferredReferences? { session.transaction?.references }
 
+  func note(_ refused: RefusedRows) { writes.writer.refusedRows = refused }
+
   var writesOfMySQLInsert: [PlannedWrite]? {
     guard session.dialect.upsertsRowTwice, let running = scope.running, running.command == .insert else { return nil }
     return running.writes + scope.changedByRoutines

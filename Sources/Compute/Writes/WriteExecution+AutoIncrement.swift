@@ -1,3 +1,4 @@
+import CatalogAccess
 import EventLoop
 import Metadata
 import Planning
@@ -12,6 +13,7 @@ extension WriteExecution {
   package func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
     let (sequences, user) = (session.services.sequences, session.principal)
     let (id, column, reserved) = (automatic.sequence, automatic.column, reservations[automatic.sequence])
+    reserved?.forgetRows()
     var start = 0
     while start < rows.count {
       let isOpen = automatic.needsValue(rows[start])
@@ -21,8 +23,8 @@ extension WriteExecution {
         // From here on, a duplicate may be the statement's own.
         if let check = automatic.check { session.dialect.generatedKeys?.acrossPieces[check.tableID] = nil }
         let values = run.compactMap { rows[$0][column].integerValue }
-        try await advance(id, past: values.max() ?? 0)
-        reserved?.pass(values)
+        try await advance(id, past: values.max() ?? 0, for: reserved?.claim)
+        for place in run { reserved?.pass(rows[place], automatic) }
         if automatic.announcesExplicitValues { try await announce(values, of: id) }
         session.sequences.givenInStatement = rows[start - 1][column].integerValue
         continue
@@ -42,10 +44,10 @@ extension WriteExecution {
         }
       }
       for place in run {
-        guard let value = sequences.take(id) else { break }
+        guard let value = sequences.take(id, for: reserved?.claim) else { break }
         rows[place][column] = .integer(value)
         session.took(value, ofSequence: id)
-        reserved?.take(value, reusesValues: automatic.reusesValues)
+        reserved?.take(rows[place], automatic)
         if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }
         if automatic.check != nil { session.dialect.generatedKeys?.unsent.insert(value) }
       }
@@ -60,26 +62,31 @@ extension WriteExecution {
   /// - Parameter rowCount: 0 if it is not known.
   package func beginReservation(_ sequence: ObjectID?, rowCount: Int) -> ObjectID? {
     // The INSERTs of LOAD DATA share one.
-    guard rowCount != 1, let sequence, reservations[sequence] == nil else { return nil }
-    reservations[sequence] = ReservedValues(rowCount: rowCount)
+    guard let sequence, reservations[sequence] == nil else { return nil }
+    reservations[sequence] = ReservedValues(rowCount: rowCount, claim: session.services.sequences.newClaim())
     return sequence
   }
 
   func beginReservation(_ automatic: InsertPlan.AutoIncrement?) -> ObjectID? {
-    automatic.flatMap { beginReservation($0.sequence, rowCount: $0.rowCount) }
+    automatic.flatMap { $0.replacesNull ? beginReservation($0.sequence, rowCount: $0.rowCount) : nil }
   }
 
   package func endReservation(_ sequence: ObjectID?) {
-    guard let sequence, let (end, last) = reservations.removeValue(forKey: sequence)?.finish() else { return }
-    guard end >= last else { return session.services.sequences.giveBack(end + 1...last, sequence) }
-    _ = session.services.sequences.pass(end, sequence)
+    guard let sequence, let reserved = reservations.removeValue(forKey: sequence) else { return }
+    let end = reserved.finish()
+    session.services.sequences.giveBack(above: end, sequence, for: reserved.claim)
+    _ = session.services.sequences.pass(end, sequence, for: reserved.claim)
     session.sequences.used(end, sequence)
+    lastNumbering = Numbering(sequence: sequence, claim: reserved.claim, rows: .reserved(reserved))
   }
 
   /// Tells the statement's reservation which of its rows so far were written.
   func settle(_ automatic: InsertPlan.AutoIncrement, writtenKeys: [StoredValue]) {
-    reservations[automatic.sequence]?.note(written: writtenKeys)
-    reservations[automatic.sequence]?.noteSkipped()
+    guard let reserved = reservations[automatic.sequence] else { return }
+    reserved.note(written: writtenKeys)
+    reserved.noteSkipped()
+    if let run = reserved.lastRun, let keys = session.dialect.generatedKeys { keys.unsent = keys.unsent.filter { !run.contains($0) } }
+    session.services.sequences.giveBack(above: reserved.highestNeeded, automatic.sequence, for: reserved.claim)
   }
 
   /// Does for all pieces what a tablet does for its own rows: see `InsertPlan.AutoIncrement.check`.
@@ -94,7 +101,7 @@ extension WriteExecution {
     throw SQLError(.generatedValueTaken, "Rows keep taking the next values of AUTO_INCREMENT; repeat the statement")
   }
 
-  /// What `number` and `markingGenerated` would make of one row; nil if they would have to wait. A generated value is not used up.
+  /// What `number` and `markingGenerated` would make of one row; nil if they would have to wait. No value is used up.
   func numberedAtOnce(_ given: [StoredValue], _ automatic: InsertPlan.AutoIncrement) -> [StoredValue]? {
     let (sequences, id, isGenerated) = (session.services.sequences, automatic.sequence, automatic.needsValue(given))
     var row = given
@@ -105,7 +112,7 @@ extension WriteExecution {
       row[automatic.column] = .integer(value)
     } else {
       let value = row[automatic.column].integerValue ?? 0
-      guard sequences.pass(value, id) == nil,
+      guard sequences.isReserved(value, id),
         !automatic.announcesExplicitValues || !sequences.needsAnnouncement(value, id)
       else { return nil }
       session.sequences.used(value, id)
@@ -116,9 +123,9 @@ extension WriteExecution {
   }
 
   /// Makes the next value of a sequence at this node higher than this one.
-  package func advance(_ id: ObjectID, past value: Int64) async throws(SQLError) {
+  package func advance(_ id: ObjectID, past value: Int64, for claim: SequenceCache.Claim? = nil) async throws(SQLError) {
     let (sequences, user) = (session.services.sequences, session.principal)
-    while let missing = sequences.pass(value, id) {
+    while let missing = sequences.pass(value, id, for: claim) {
       try await session.waiting { () throws(SQLError) in
         try await sequences.extend(id, principal: user, demand: missing)
       }
@@ -207,23 +214,12 @@ extension WriteExecution {
     }
   }
 
-  /// Those of the written keys so far that `note` may need.
-  func notable(_ keys: [StoredValue]) -> [StoredValue] {
-    let first = session.sequences.firstOfStatement ?? .max
-    return [keys.compactMap(\.integerValue).filter { $0 >= first }.min().map(StoredValue.integer), keys.last]
-      .compactMap(\.self)
-  }
-
   /// Notes the keys of the written rows for the client. A new value counts only if its row was inserted.
-  func note(writtenKeys values: [StoredValue], _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
-    settle(automatic, writtenKeys: values)
-    let keys = values.compactMap(\.integerValue)
-    let (first, last) = (
-      session.sequences.firstOfStatement ?? .max, session.sequences.values[automatic.sequence] ?? .min
-    )
+  func note(lastKey: StoredValue?, _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
+    let last = lastKey?.integerValue
     session.sequences.firstOfStatement =
-      keys.filter { $0 >= first && $0 <= last }.min() ?? (automatic.remembersExisting ? keys.last : nil)
-    session.sequences.givenInStatement = outcome.affected > 0 ? keys.last : nil
+      reservations[automatic.sequence]?.firstWritten ?? (automatic.remembersExisting ? last : nil)
+    session.sequences.givenInStatement = outcome.affected > 0 ? last : nil
   }
 }
 

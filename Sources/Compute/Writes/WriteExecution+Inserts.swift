@@ -31,7 +31,9 @@ extension WriteExecution {
     case .rows:
       throw .failed(SQLError(.internalError, "rows of COPY outside of COPY"))
     }
-    if let automatic { note(writtenKeys: outcome.rows.take()?.values ?? [], outcome, automatic) }
+    guard let automatic, let keys = outcome.rows.take()?.values else { return }
+    if automatic.reuse == nil { settle(automatic, writtenKeys: keys) }
+    note(lastKey: keys.last, outcome, automatic)
   }
 
   /// Locks a mirror table for ON CONFLICT. Otherwise the row that is in the way at one copy could be gone at the next.
@@ -47,6 +49,14 @@ extension WriteExecution {
     _ scope: StatementScope, mayCommit: Bool
   ) async throws(AttemptFailure) {
     var arbiter = InsertArbiter(plan)
+    if let automatic = plan.autoIncrement, automatic.isReturned, automatic.reuse != nil {
+      for start in stride(from: 0, to: rows.count, by: sliceRows) {
+        try await insertInParts(
+          rows[start...].prefix(sliceRows).map { $0.map { $0.bound(parameters) } }, plan, parameters, &arbiter, &outcome,
+          scope, mayCommit: mayCommit && rows.count <= sliceRows)
+      }
+      return
+    }
     var (slices, lastRows) = try await failingAsync { () throws(SQLError) in
       var slices: [Slice] = []
       var values: [[StoredValue]] = []
@@ -54,7 +64,7 @@ extension WriteExecution {
         if start > 0 { await self.nextTurn() }
         try scope.check()
         let slice = rows[start..<min(start + sliceRows, rows.count)]
-        values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } })
+        values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } }, counting: plan.autoIncrement)
         if let automatic = plan.autoIncrement { try await number(&values, automatic) }
         slices.append(try await self.slice(plan, values, parameters, &arbiter, scope))
       }
@@ -88,27 +98,43 @@ extension WriteExecution {
     defer { source.close() }
     let slices = RowSlices(source, scope.cancellation, size: sliceRows)
     var arbiter = InsertArbiter(plan)
-    var isFirst = true
     var present = try await failingAsync { () throws(SQLError) in try await slices.next() }
-    while var batch = present {
+    while let batch = present {
       present = try await failingAsync { () throws(SQLError) in try await slices.next() }
-      if present == nil, let parts = plan.autoIncrement?.parts(of: batch) {
-        (batch, present) = (parts[0], parts.dropFirst().first)
-      }
-      let slice = try await failingAsync { () throws(SQLError) in
-        var values = try await self.completed(batch.map { row in slots.map { $0.parameter(row, parameters) } })
-        if let automatic = plan.autoIncrement { try await number(&values, automatic) }
-        return try await self.slice(plan, values, parameters, &arbiter, scope)
-      }
-      try await send(
-        slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst
-      )
-      isFirst = false
-      if let automatic = plan.autoIncrement, automatic.isReturned {
-        settle(automatic, writtenKeys: outcome.rows?.values ?? [])
-        outcome.rows = RowBatch(columnCount: 1, rows: notable(outcome.rows?.values ?? []).map { [$0] })
-      }
+      try await insertInParts(
+        batch.map { row in slots.map { $0.parameter(row, parameters) } }, plan, parameters, &arbiter, &outcome, scope,
+        mayCommit: mayCommit && present == nil)
       try await checkLarge(&outcome, end)
+    }
+  }
+
+  /// Completes, numbers and sends the rows of one slice: see `nextPart`. Of the returned values of AUTO_INCREMENT, the last one stays.
+  private func insertInParts(
+    _ given: [[PlanParameter]], _ plan: InsertPlan, _ parameters: [StoredValue], _ arbiter: inout InsertArbiter,
+    _ outcome: inout WriteOutcome, _ scope: StatementScope, mayCommit: Bool
+  ) async throws(AttemptFailure) {
+    let returned = plan.autoIncrement?.isReturned == true ? plan.autoIncrement : nil
+    do {
+      var rest = try await completed(given, counting: plan.autoIncrement)[...]
+      while !rest.isEmpty {
+        var (part, isFirst) = (nextPart(of: &rest, returned), outcome.offered == 0)
+        let before = returned?.reuse == .byComputeNode && part.count > 1 ? (outcome, arbiter) : nil
+        let (commits, earlier) = (mayCommit && plan.checks == nil && rest.isEmpty && before == nil, outcome.rows?.rowCount ?? 0)
+        if let automatic = plan.autoIncrement { try await number(&part, automatic) }
+        var keys: [StoredValue] = []
+        try await closingGaps(in: part, returned) { rows in
+          if let before { (outcome, arbiter) = before }
+          let slice = try await slice(plan, rows, parameters, &arbiter, scope)
+          try await send(slice, &arbiter, &outcome, scope, mayCommit: commits, isFirst: exchange(&isFirst, with: false))
+          if returned != nil { keys = Array(outcome.rows?.values.dropFirst(earlier) ?? []) }
+          return keys
+        }
+        guard let returned else { continue }
+        settle(returned, writtenKeys: keys)
+        if let last = keys.last { outcome.rows = RowBatch(columnCount: 1, rows: [[last]]) }
+      }
+    } catch {
+      throw AttemptFailure(error)
     }
   }
 

@@ -31,6 +31,8 @@ package final class WriteExecution {
   package var skippedRows = 0
   /// Those of the running statements, by sequence.
   var reservations: [ObjectID: ReservedValues] = [:]
+  /// See `giveBackValues`.
+  var lastNumbering: Numbering?
   package var triggers: Triggers { Triggers(session: session) }
   package var internalStatements: InternalStatements { InternalStatements(writes: self) }
 

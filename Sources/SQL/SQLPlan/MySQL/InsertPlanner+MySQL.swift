@@ -33,19 +33,23 @@ extension InsertPlanner {
     }
     guard statement.onConflict != nil else { return plan }
     plan.isReturned = statement.returning.isEmpty && !(plan.rowCount == 0 && statement.replaces)
-    plan.reusesValues = !statement.replaces && sequence.increment == 1 && tabletMayChoose(column)
+    if !statement.replaces, sequence.increment == 1, check != nil { plan.reuse = reuse(of: column) }
     return plan
   }
 
-  /// Whether one tablet has all values of the column, and nothing depends on a row's value before the tablet stores it.
-  private func tabletMayChoose(_ column: Int) -> Bool {
+  /// nil if something depends on a row's value before the tablet stores it, or if no row with a new value can be skipped.
+  private func reuse(of column: Int) -> InsertPlan.AutoIncrement.Reuse? {
     let (image, name) = (analyzer.planner.image, table.columns[column].name)
     let computed =
       table.columns.filter(\.isGenerated).compactMap(\.defaultExpression) + table.checks.map(\.expression)
-    return table.partition == nil && !image.isDivided(table) && lookups(of: column) == [[column]]
-      && table.valueAttributes.isEmpty && analyzer.policies(of: table) == nil
-      && image.triggers(of: table.id).allSatisfy { image.mysqlOrder(of: $0) != nil }
-      && !computed.contains { StoredExpression($0, parse: analyzer.planner.parse).reads(name) }
+    guard table.valueAttributes.isEmpty, analyzer.policies(of: table) == nil,
+      ([table] + image.leaves(of: table.id)).allSatisfy({
+        image.triggers(of: $0.id).allSatisfy { image.mysqlOrder(of: $0) != nil }
+      }),
+      !computed.contains(where: { StoredExpression($0, parse: analyzer.planner.parse).reads(name) })
+    else { return nil }
+    if table.partition == nil, !image.isDivided(table), lookups(of: column) == [[column]] { return .byTablet }
+    return isRowwise || image.hasUniqueKey(without: column, on: table.id) ? .byComputeNode : nil
   }
 
   /// How the statement makes sure that generated values are new.
@@ -73,7 +77,7 @@ extension InsertPlanner {
       "pg_raise(\(state), 'Rows keep taking the next values of AUTO_INCREMENT; repeat the statement')"
     let isTaken: SQLText = "\(rank) AND (\(searches.joined(separator: " OR ")))"
     let (name, own) = (SQLText(name: table.columns[column].name), places[column])
-    guard automatic.reusesValues else { return "(CASE WHEN \(isTaken) THEN \(refusal) ELSE \(own) END)" }
+    guard automatic.reuse == .byTablet else { return "(CASE WHEN \(isTaken) THEN \(refusal) ELSE \(own) END)" }
     let highest: SQLText =
       "SELECT \(name) FROM \(slot: .table(0)) WHERE \(name) > \(own) - \(rank) AND \(name) < \(own) ORDER BY 1 DESC LIMIT 1"
     let next: SQLText = "coalesce((\(highest)), \(own) - \(rank)) + 1"
@@ -117,6 +121,11 @@ extension WriteAnalyzer {
 }
 
 extension Image {
+  /// Whether a row can be a duplicate although its value in this column is new.
+  func hasUniqueKey(without column: Int, on id: ObjectID) -> Bool {
+    indexes(of: id).contains { $0.isUnique && !$0.parts.contains { $0.column == column + 1 } }
+  }
+
   /// Whether the table has several tablets, and no unique key keeps two of them from having the same value in this column.
   package func missesDuplicates(in column: Int, of id: ObjectID) -> Bool {
     guard let root = tables[id].map({ MySQLTable($0, self).table }), isDivided(root) else { return false }

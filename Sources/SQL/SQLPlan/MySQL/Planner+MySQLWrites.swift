@@ -51,6 +51,15 @@ extension WriteAnalyzer {
       || !PostponedForeignKey.all(of: table.id, image).isEmpty
   }
 
+  /// Whether RETURNING would keep tablets from telling which values of AUTO_INCREMENT their rows have used.
+  func hidesUsedValues(_ insert: InsertStatement) throws(SQLError) -> Bool {
+    guard insert.mysql != nil, insert.onConflict != nil, !insert.returning.isEmpty,
+      case .relation(.table(let table))? = try analyzer.findRelation(insert.table),
+      let (column, _) = MySQLTable(table, planner.image).autoIncrement
+    else { return false }
+    return planner.image.hasUniqueKey(without: column, on: table.id)
+  }
+
   /// FROM for an INSERT into a view with a join, which cannot read or change rows; nil for other statements.
   func joinedView(of insert: InsertStatement) throws(SQLError) -> [FromItem]? {
     guard !insert.columns.isEmpty, !insert.replaces, insert.returning.isEmpty,

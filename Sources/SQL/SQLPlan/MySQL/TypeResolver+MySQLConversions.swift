@@ -99,9 +99,10 @@ extension TypeResolver {
       // A value that is made to fit must warn each time.
       let strict = name == "_fit" ? ColumnFit.strict(values) : values
       do { return .constant(try MySQLFunction.call(name, strict, .standard), type) } catch {
-        // A value of SET is an error only if a row gets it.
+        // A value of SET is an error only if a row gets it, and one of VALUES only after the earlier rows.
         let mayBeUnused = name == "_numeric_text" || name.hasSuffix(MySQLFunction.revisedSuffix)
-        guard analyzer.clause == .updateSource || strict != values || mayBeUnused else { throw error }
+        let isLate = analyzer.clause == .updateSource || analyzer.clause == .values && name == "_fit"
+        guard isLate || strict != values || mayBeUnused else { throw error }
       }
     }
     let isBrief = ["_fit", "_within_unsigned", "_nullif"].contains(name)

@@ -453,8 +453,9 @@ package struct InsertPlan: Sendable {
     package var announcesExplicitValues = false
     /// The number of rows that InnoDB would expect; 0 if they come from a query.
     package var rowCount = 1
-    /// Whether the tablet gives the value of a skipped or updated row to the next row, as InnoDB does.
-    package var reusesValues = false
+    /// Who gives the value of a skipped or updated row to the next row, as InnoDB does; nil if each row keeps its value.
+    package var reuse: Reuse?
+    package enum Reuse: Sendable { case byTablet, byComputeNode }
     /// False in PostgreSQL's dialect, where the column's default generates values, and explicit ones only advance the counter.
     package var replacesNull = true
 
