@@ -96,7 +96,7 @@ extension MySQLDefinitionCommands {
   {
     let selected = try await backend.plan(.select(query)).command.columns ?? []
     var fromQuery: [MySQLDefinition.Column] = []
-    for (result, source) in zip(selected, try session.state.planner().selectedColumns(of: query)) {
+    for (result, source) in zip(selected, try session.state.planner().selectedResults(of: query)) {
       let declared = columns.firstIndex { $0.name.lowercased() == result.name.lowercased() }
       fromQuery.append(declared.map { columns.remove(at: $0) } ?? column(result, from: source))
     }
@@ -186,7 +186,7 @@ extension MySQLDefinitionCommands {
     return table
   }
 
-  private func column(_ result: ResultColumn, from source: SelectedColumn?) -> MySQLDefinition.Column {
+  private func column(_ result: ResultColumn, from selected: SelectedResult) -> MySQLDefinition.Column {
     var type =
       result.origin(in: session.image).map { $0.type($1) }
       ?? result.declaredType ?? MySQLType(showing: result.type)
@@ -195,7 +195,13 @@ extension MySQLDefinitionCommands {
     type.followsUpdates = false
     for warning in LongName.warnings(forNewName: result.name) { backend.warn(warning, level: "Warning") }
     var column = MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
-    guard let source, let declared = MySQLTable(source.table, session.image).declared(source.index),
+    column.isNotNull = selected.isNotNull
+    if selected.source == nil, selected.hasImplicitDefault, type.labels.isEmpty, !type.stored.isUUID,
+      case let kind = MySQLValue.Kind(type.stored), kind != .other, type.stored != .json
+    {
+      column.defaultValue = try? MySQLDefinition.Written(copying: kind.isNumber || kind.isTemporal ? "0" : "''")
+    }
+    guard let source = selected.source, let declared = MySQLTable(source.table, session.image).declared(source.index),
       case let original = source.table.columns[source.index], !original.isGenerated
     else { return column }
     (column.isNotNull, column.type.followsUpdates) = (source.isNotNull, declared.followsUpdates)

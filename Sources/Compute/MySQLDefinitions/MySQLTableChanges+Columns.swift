@@ -37,7 +37,7 @@ extension MySQLTableChanges {
     let refusesZero =
       [.date, .datetime, .timestamp].contains(column.type.name)
       && definitions.backend.variables.mode.isSuperset(of: [.strict, .noZeroDate])
-    if declaration.constraints.map(\.kind) == [.notNull], !refusesZero, let text = implicitDefault(column.type) {
+    if declaration.constraints.map(\.kind) == [.notNull], !refusesZero, let text = column.type.implicitDefaultText {
       declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
       actions = [.setDefault(column.name, nil)]
     }
@@ -213,7 +213,7 @@ extension MySQLTableChanges {
     }
     value = fitted(value, to: type)
     // MariaDB gives a timestamp the present time; MySQL 8 and Kunlog refuse its NULL.
-    if replacingNull, type.name != .timestamp, let text = type.name == .enumeration ? "" : implicitDefault(type) {
+    if replacingNull, type.name != .timestamp, let text = type.name == .enumeration ? "" : type.implicitDefaultText {
       value = .coalesce([value, defaultForNull(in: old) ?? .string(text)], location: -1)
     }
     return [
@@ -243,11 +243,6 @@ extension MySQLTableChanges {
       default: return true
       }
     }
-  }
-
-  /// Zero or the empty text, as a literal of PostgreSQL's dialect.
-  private func implicitDefault(_ type: MySQLType) -> String? {
-    TypeOutput.text(ColumnFit(type, column: "", isStrict: false).implicitDefault, as: type.stored, context: .standard)
   }
 
   /// Records what PostgreSQL's dialect has no words for.

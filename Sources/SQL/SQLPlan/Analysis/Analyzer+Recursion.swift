@@ -12,7 +12,7 @@ extension Analyzer {
     var first = try analyzeQuery(left, parent: scope)
     if mysql != nil { first = try withFixedScales(first) }
     let id = commonTables.count
-    for index in first.columns.indices { first.columns[index].isUntypedNull = false }
+    for index in first.columns.indices { first.columns[index].forgetValues() }
     firstTerms[id] = first
     let columns = try commonColumns(table, first)
     commonTables.append((table.name, columns))

@@ -64,6 +64,7 @@ extension Analyzer {
     var select = Select(
       targets: targets, from: from, condition: condition, groupBy: groupBy, having: having,
       hasAggregates: hasAggregates, hasWindows: hasWindows)
+    NotNullResults(select, scope, self)?.mark(&columns, core, isRollup: sets.count > 1)
     select.distinct = try distinct(core, targets, columns, orderBy, scope)
     // Set-returning functions are expanded after groups, windows and DISTINCT ON, unless their results are grouped.
     let isExpandedLate =

@@ -1,4 +1,5 @@
 import Metadata
+import SQLTree
 import SQLTypes
 
 /// The entries of FROM, with ids that are unique in a statement.
@@ -70,6 +71,8 @@ struct RangeTable {
   private(set) var entries: [Entry] = []
   /// Whether a query of MySQL's dialect has MIN or MAX; see `FirstRows`.
   var hasMySQLExtremes = false
+  /// The mode for `NotNullResults`; nil if the statement does not need them.
+  var notNullMode: MySQLMode?
 
   mutating func add(_ entry: Entry) -> Int {
     entries.append(entry)

@@ -34,6 +34,7 @@ struct SetOperations: AnalyzerPart {
     for index in columns.indices {
       columns[index].tableOID = 0
       columns[index].columnNumber = 0
+      columns[index].isNotNull = operands.allSatisfy { $0.columns[index].isNotNull }
       guard steps.contains(where: { !$0.isAll || $0.operation != .union }) else { continue }
       try analyzer.checkEquality(types[index])
       if types[index].groupingFunction != nil {

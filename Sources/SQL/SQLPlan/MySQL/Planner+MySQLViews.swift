@@ -22,7 +22,11 @@ extension Planner {
     var table = image.asTable(view)
     guard let (analyzer, id) = expanded(view) else { return table }
     for index in table.columns.indices.prefix(analyzer.rangeTable[id].columns.count) {
-      guard let source = SelectedColumn(analyzer.writes.column(index, of: id), analyzer, seesViews: true) else {
+      guard let source = SelectedColumn(analyzer.writes.column(index, of: id), analyzer) else {
+        guard analyzer.query(ofRelation: id)?.columns.dropFirst(index).first?.isNotNull == true else { continue }
+        let zero = MySQLType(showing: table.columns[index].type).implicitDefaultText
+        table.columns[index].isNotNull = true
+        table.columns[index].defaultExpression = table.columns[index].defaultExpression ?? zero.map { "'\($0)'" }
         continue
       }
       let column = source.table.columns[source.index]
@@ -53,6 +57,7 @@ extension Planner {
   /// nil if a table of the view is missing.
   private func expanded(_ view: ViewDefinition) -> (Analyzer, entry: Int)? {
     let analyzer = Analyzer(planner: checking, text: nil)
+    analyzer.rangeTable.notNullMode = .strict
     guard let id = try? analyzer.addView(view, name: view.name, at: -1) else { return nil }
     analyzer.relations[id] = view.id.rawValue
     return (analyzer, id)

@@ -62,7 +62,7 @@ struct QueryForms: AnalyzerPart {
     // A stored expression would change with the default.
     guard analyzer.expressionLevel == nil, case .column = argument,
       case let value = try expressions.analyze(argument, scope),
-      let source = SelectedColumn(value, analyzer, seesViews: true)
+      let source = SelectedColumn(value, analyzer)
     else { throw unsupported("DEFAULT() in a table's definition, or of anything but a table's column,") }
     let (column, seen) = (source.table.columns[source.index], MySQLTable(source.table, planner.image))
     var result = TypedExpression.constant(.null, column.type)

@@ -11,18 +11,17 @@ package struct SelectedColumn {
   /// Whether it comes through a subquery that MariaDB merges into the outer query, like a view.
   fileprivate var isMerged = false
 
-  /// - Parameter seesViews: if false, a view hides the sources of its columns.
-  init?(_ value: TypedExpression, _ analyzer: Analyzer, seesViews: Bool = false) {
+  init?(_ value: TypedExpression, _ analyzer: Analyzer) {
     guard case .column(let relation, let index, _) = value else { return nil }
     var table = analyzer.relations[relation].flatMap { analyzer.planner.image.tables[ObjectID(rawValue: $0)] }
     if case .table(let own) = analyzer.rangeTable[relation].source { table = own }
     if let table, index < table.columns.count {
       self.init(index, of: table)
     } else {
-      guard seesViews || analyzer.relations[relation] == nil, let query = analyzer.query(ofRelation: relation) else {
+      guard let query = analyzer.query(ofRelation: relation) else {
         return nil
       }
-      self.init(index, of: query, analyzer, seesViews: seesViews)
+      self.init(index, of: query, analyzer)
       if query.mergedSelect != nil { isMerged = true }
     }
   }
@@ -31,20 +30,34 @@ package struct SelectedColumn {
     (self.table, self.index, isNotNull) = (table, index, table.columns[index].isNotNull)
   }
 
-  fileprivate init?(_ index: Int, of query: Query, _ analyzer: Analyzer, seesViews: Bool = false) {
+  fileprivate init?(_ index: Int, of query: Query, _ analyzer: Analyzer) {
     guard case .select(let select) = query.body, index < select.targets.count else { return nil }
-    self.init(select.targets[index], analyzer, seesViews: seesViews)
+    self.init(select.targets[index], analyzer)
     let isOuterJoined = !select.targets[index].relations.isDisjoint(with: select.from.flatMap(\.nullableRelations))
     if isOuterJoined || select.isGrouped && select.groupBy.isEmpty { isNotNull = false }
   }
 }
 
+/// What a column of CREATE TABLE … SELECT takes over from the query.
+package struct SelectedResult {
+  /// The column whose default and comment it gets.
+  package let source: SelectedColumn?
+  package let isNotNull: Bool
+  /// Without a source: whether its default is zero or the empty text.
+  package let hasImplicitDefault: Bool
+}
+
 extension Planner {
-  /// For CREATE TABLE … SELECT: the column whose default each result takes over, if any.
-  package func selectedColumns(of select: SelectStatement) throws(SQLError) -> [SelectedColumn?] {
+  /// One for each column of the query.
+  package func selectedResults(of select: SelectStatement) throws(SQLError) -> [SelectedResult] {
     let analyzer = Analyzer(planner: self, text: nil)
-    analyzer.appliesPolicies = true
+    (analyzer.appliesPolicies, analyzer.rangeTable.notNullMode) = (true, select.mysql)
     let query = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
-    return query.columns.indices.map { SelectedColumn($0, of: query, analyzer) }.map { $0?.isMerged == true ? nil : $0 }
+    return query.columns.indices.map { index in
+      let source = SelectedColumn(index, of: query, analyzer)
+      return SelectedResult(
+        source: source?.isMerged == true ? nil : source, isNotNull: query.columns[index].isNotNull,
+        hasImplicitDefault: query.hasImplicitDefault(index, isInner: false, analyzer))
+    }
   }
 }

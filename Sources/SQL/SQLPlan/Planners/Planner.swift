@@ -201,8 +201,9 @@ package struct Planner: Sendable {
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
-      let maySkip = try analyzer.writes.maySkipViolations(insert) || analyzer.writes.hidesUsedValues(insert)
-      if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced || maySkip {
+      let maySkip = try analyzer.writes.maySkipViolations(insert)
+      let hidesValues = try analyzer.writes.hidesUsedValues(insert)
+      if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced || maySkip || hidesValues {
         let planner = try RowwisePlanner(
           insert.table, alias: insert.alias, insert.with, .insert, analyzer,
           among: analyzer.writes.joinedView(of: insert), assigning: insert.columns.first?.column)

@@ -166,6 +166,11 @@ struct Query: Hashable {
     var declared: SQLType?
     /// See `Literals.isUntypedNull`.
     var isUntypedNull = false
+    /// See `NotNullResults`.
+    var isNotNull = false
+
+    /// Drops what holds only for the first rows of a recursion.
+    mutating func forgetValues() { (isUntypedNull, isNotNull) = (false, false) }
   }
   var commonTables: [CommonTableQuery] = []
   var body: Body
