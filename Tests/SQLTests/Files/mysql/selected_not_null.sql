@@ -1,0 +1,52 @@
+-- CREATE TABLE … SELECT declares computed columns NOT NULL as MariaDB does, which decides what later INSERTs store.
+CREATE TABLE part (id int PRIMARY KEY, weight int, name varchar(9) NOT NULL);
+--> OK
+INSERT INTO part VALUES (1, NULL, 'bolt');
+--> OK, 1 affected
+CREATE VIEW doubled AS SELECT id, id * 2 AS twice FROM part;
+--> OK
+CREATE TABLE computed SELECT id + 1 AS a, id / 2 AS b, ifnull(weight, 0) AS c, if(weight, 1, 2) AS d, upper(name) AS e FROM part;
+--> OK, 1 affected
+CREATE TABLE joined SELECT a.twice AS a, b.twice AS b FROM doubled a LEFT JOIN doubled b ON b.id = 2;
+--> OK, 1 affected
+CREATE TABLE counted SELECT count(*) AS a, max(id) AS b FROM part;
+--> OK, 1 affected
+CREATE TABLE walked WITH RECURSIVE w AS (SELECT 1 AS a UNION SELECT NULL FROM w) SELECT a FROM w;
+--> OK, 2 affected
+CREATE TABLE united SELECT id, weight, name FROM part UNION SELECT 2, 3, 'nut';
+--> OK, 2 affected
+SELECT concat(table_name, '.', column_name) AS name FROM information_schema.columns WHERE table_schema = database() AND is_nullable = 'NO';
+--> [name text]
+--> computed.a
+--> computed.c
+--> counted.a
+--> doubled.id
+--> doubled.twice
+--> joined.a
+--> part.id
+--> part.name
+--> united.id
+--> united.name
+INSERT INTO united (weight) VALUES (4);
+--> OK, 1 affected
+SELECT * FROM united;
+--> [id int | weight int | name text]
+--> 0 | 4 | ""
+--> 1 | NULL | bolt
+--> 2 | 3 | nut
+INSERT INTO computed (b) VALUES (1);
+--> ERROR 1364 HY000: Field 'a' doesn't have a default value
+-- Each UPDATE computes a STORED column again, in its own time zone.
+CREATE TABLE visit (id int PRIMARY KEY, seen timestamp NULL, hits int, day date AS (date(seen)) STORED);
+--> OK
+SET time_zone = '+00:00';
+--> OK
+INSERT INTO visit (id, seen, hits) VALUES (1, '2020-01-01 23:00:00', 1);
+--> OK, 1 affected
+SET time_zone = '+05:00';
+--> OK
+UPDATE visit SET hits = 2;
+--> OK, 1 affected
+SELECT day FROM visit;
+--> [day date]
+--> 2020-01-02
