@@ -382,7 +382,8 @@ let package = Package(
         target(
           "Writes",
           [
-            "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints", "Metadata", "PlanAdmission",
+            "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints", "Metadata",
+            "PlanAdmission",
             "Planning", "PreparedStatements", "Queries", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTypes",
             "SessionCore", "SessionModel", "ShardClient", "TableLocking", "TransactionSteps", "WriteRequests",
           ]),

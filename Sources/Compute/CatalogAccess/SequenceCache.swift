@@ -280,7 +280,8 @@ package final class SequenceCache {
         next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
         nextCount: min(wanted, Self.maximumRange / 2) * 2,
         definition: Self.essence(current), reservedAt: Loop.now, last: last, count: left + reserved,
-        expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds, claim: continued?.claim, kept: continued?.kept ?? 0)
+        expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds, claim: continued?.claim,
+        kept: continued?.kept ?? 0)
     }
   }
 

@@ -322,7 +322,8 @@ package struct ShardWrites {
       if source.isInsert, let parameters = chunk.parameters { sent = (try? RowCodec.decode(parameters)) ?? [] }
       if row.isEmpty { row = sent }
       // An upsert may have failed in the row that it updates.
-      writer.refusedRows = RefusedRows(with: [source.kind == .insert ? sent : row], in: table.columns.indices.map { $0 + 1 }, of: table)
+      writer.refusedRows = RefusedRows(
+        with: [source.kind == .insert ? sent : row], in: table.columns.indices.map { $0 + 1 }, of: table)
     }
     guard violation.kind != .unique else {
       return duplicate(worded, row, in: table, by: chunk.sources.dropFirst(max(0, violation.fragment)).first?.fragment)

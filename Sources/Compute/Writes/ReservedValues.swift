@@ -18,7 +18,9 @@ final class ReservedValues {
     private(set) var end: Int64 = 0
     private var nextSize: Int64 = 1
 
-    var counter: Int64 { max(end, used) }
+    var leavesGaps = true
+
+    var counter: Int64 { leavesGaps ? max(end, used) : used }
 
     init(expected: Int) { self.expected = Int64(expected) }
 
@@ -87,20 +89,21 @@ final class ReservedValues {
       runs.append(value...value)
       blocks.used = value - 1
     }
+    blocks.leavesGaps = automatic.leavesGaps
     blocks.refill()
     (openRows, reuse) = (openRows + 1, automatic.reuse)
     if reuse == nil { assumeWritten() }
-    recent.append((row, before, blocks.counter))
+    recent.append((row, before, automatic.leavesGaps ? blocks.counter : before))
   }
 
   /// Records a row with an explicit value. As in InnoDB, a duplicate advances the counter only if it comes from a query.
   func pass(_ row: [StoredValue], _ automatic: InsertPlan.AutoIncrement) {
     guard let value = row[automatic.column].integerValue else { return }
-    let before = blocks.counter
+    let (before, alwaysCounts) = (blocks.counter, automatic.rowCount == 0 && automatic.leavesGaps)
     if automatic.reuse != nil { openValues.insert(value) }
-    if automatic.reuse == nil || automatic.rowCount == 0 { blocks.used = max(blocks.used, value) }
+    if automatic.reuse == nil || alwaysCounts { blocks.used = max(blocks.used, value) }
     if blocks.end > 0 { blocks.expected -= 1 }
-    recent.append((row, before, automatic.rowCount == 0 ? blocks.counter : before))
+    recent.append((row, before, alwaysCounts ? blocks.counter : before))
   }
 
   /// Keeps the rows of a long statement from filling the memory.

@@ -143,7 +143,9 @@ package final class RowwiseWrite {
           if let automatic { writes.settle(automatic, writtenKeys: []) }
         } while !rest.isEmpty
       }
-      if let automatic, automatic.isReturned || automatic.reuse != nil { writes.note(lastKey: lastKey, outcome, automatic) }
+      if let automatic, automatic.isReturned || automatic.reuse != nil {
+        writes.note(lastKey: lastKey, outcome, automatic)
+      }
     }
   }
 

@@ -85,7 +85,9 @@ extension WriteExecution {
     guard let reserved = reservations[automatic.sequence] else { return }
     reserved.note(written: writtenKeys)
     reserved.noteSkipped()
-    if let run = reserved.lastRun, let keys = session.dialect.generatedKeys { keys.unsent = keys.unsent.filter { !run.contains($0) } }
+    if let run = reserved.lastRun, let keys = session.dialect.generatedKeys {
+      keys.unsent = keys.unsent.filter { !run.contains($0) }
+    }
     session.services.sequences.giveBack(above: reserved.highestNeeded, automatic.sequence, for: reserved.claim)
   }
 
@@ -123,7 +125,8 @@ extension WriteExecution {
   }
 
   /// Makes the next value of a sequence at this node higher than this one.
-  package func advance(_ id: ObjectID, past value: Int64, for claim: SequenceCache.Claim? = nil) async throws(SQLError) {
+  package func advance(_ id: ObjectID, past value: Int64, for claim: SequenceCache.Claim? = nil) async throws(SQLError)
+  {
     let (sequences, user) = (session.services.sequences, session.principal)
     while let missing = sequences.pass(value, id, for: claim) {
       try await session.waiting { () throws(SQLError) in

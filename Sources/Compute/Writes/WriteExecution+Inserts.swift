@@ -52,7 +52,8 @@ extension WriteExecution {
     if let automatic = plan.autoIncrement, automatic.isReturned, automatic.reuse != nil {
       for start in stride(from: 0, to: rows.count, by: sliceRows) {
         try await insertInParts(
-          rows[start...].prefix(sliceRows).map { $0.map { $0.bound(parameters) } }, plan, parameters, &arbiter, &outcome,
+          rows[start...].prefix(sliceRows).map { $0.map { $0.bound(parameters) } }, plan, parameters, &arbiter,
+          &outcome,
           scope, mayCommit: mayCommit && rows.count <= sliceRows)
       }
       return
@@ -64,7 +65,8 @@ extension WriteExecution {
         if start > 0 { await self.nextTurn() }
         try scope.check()
         let slice = rows[start..<min(start + sliceRows, rows.count)]
-        values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } }, counting: plan.autoIncrement)
+        values = try await self.completed(
+          slice.map { row in row.map { $0.bound(parameters) } }, counting: plan.autoIncrement)
         if let automatic = plan.autoIncrement { try await number(&values, automatic) }
         slices.append(try await self.slice(plan, values, parameters, &arbiter, scope))
       }
@@ -119,7 +121,9 @@ extension WriteExecution {
       while !rest.isEmpty {
         var (part, isFirst) = (nextPart(of: &rest, returned), outcome.offered == 0)
         let before = returned?.reuse == .byComputeNode && part.count > 1 ? (outcome, arbiter) : nil
-        let (commits, earlier) = (mayCommit && plan.checks == nil && rest.isEmpty && before == nil, outcome.rows?.rowCount ?? 0)
+        let (commits, earlier) = (
+          mayCommit && plan.checks == nil && rest.isEmpty && before == nil, outcome.rows?.rowCount ?? 0
+        )
         if let automatic = plan.autoIncrement { try await number(&part, automatic) }
         var keys: [StoredValue] = []
         try await closingGaps(in: part, returned) { rows in

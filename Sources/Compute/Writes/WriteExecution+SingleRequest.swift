@@ -93,7 +93,8 @@ extension WriteExecution {
     if let automatic = plan.autoIncrement, let claim, case let value = rows[0][automatic.column].integerValue {
       if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
       if !isGenerated { _ = sequences.pass(value ?? 0, automatic.sequence, for: claim) }
-      lastNumbering = Numbering(sequence: automatic.sequence, claim: claim, rows: .one(isGenerated: isGenerated))
+      lastNumbering = Numbering(
+        sequence: automatic.sequence, claim: claim, rows: .one(leavesGap: isGenerated && automatic.leavesGaps))
     }
     return request
   }

@@ -13,7 +13,7 @@ import WriteRequests
 extension WriteExecution {
   /// What an INSERT has done to a counter.
   struct Numbering {
-    enum Rows { case one(isGenerated: Bool), reserved(ReservedValues) }
+    enum Rows { case one(leavesGap: Bool), reserved(ReservedValues) }
     let sequence: ObjectID
     let claim: SequenceCache.Claim
     let rows: Rows
@@ -30,7 +30,7 @@ extension WriteExecution {
     else { return }
     let counter: Int64? =
       switch numbering.rows {
-      case .one(let isGenerated): isGenerated && !error.isAboutValue ? nil : 0
+      case .one(let leavesGap): leavesGap && !error.isAboutValue ? nil : 0
       case .reserved(let reserved): reserved.counter(after: refused, error)
       }
     if let counter { session.services.sequences.giveBack(above: counter, numbering.sequence, for: numbering.claim) }

@@ -27,7 +27,7 @@ extension InsertPlanner {
     plan.announcesExplicitValues =
       check?.missesOtherPartitions == true && image.missesDuplicates(in: column, of: table.id)
     guard mode != nil else { return plan }
-    plan.check = check
+    (plan.check, plan.leavesGaps) = (check, table.partitioning == nil && table.partition == nil)
     if case .query(let select) = statement.source {
       plan.rowCount = if case .values(let rows) = select.body { rows.count } else { 0 }
     }

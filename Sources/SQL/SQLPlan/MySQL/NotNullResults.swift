@@ -23,7 +23,9 @@ struct NotNullResults: AnalyzerPart {
     quote soundex to_base64 charset collation left right substr substring mid replace substring_index insert format make_set
     """)
 
-  private static func names(_ list: String) -> Set<ExactText> { Set(texts: list.split(separator: " ").map(String.init)) }
+  private static func names(_ list: String) -> Set<ExactText> {
+    Set(texts: list.split(separator: " ").map(String.init))
+  }
 
   let analyzer: Analyzer
   private let select: Select
@@ -73,7 +75,8 @@ struct NotNullResults: AnalyzerPart {
     case .isNull, .booleanTest, .distinct: return true
     case .not(let value, _), .collate(let value, _, _): return isNotNull(value)
     case .and(let items, _), .or(let items, _), .row(let items, _): return all(items)
-    case .binary(let name, let left, let right, _): return Self.followingArguments.contains(name[0]) && all([left, right])
+    case .binary(let name, let left, let right, _):
+      return Self.followingArguments.contains(name[0]) && all([left, right])
     case .inList(let value, let items, _, _): return all([value] + items)
     case .between(let value, let low, let high, _, _, _): return all([value, low, high])
     case .caseWhen(let operand, let branches, let otherwise?, _):
@@ -92,14 +95,18 @@ struct NotNullResults: AnalyzerPart {
       return MySQLValue.text(text).isLiteral(after: name)
     case "greatest", "least":
       // Beside a date, another value may be no valid date.
-      guard Set(arguments.map { (try? expressions.analyze($0, scope))?.kind.isTemporal == true }).count == 1 else { return false }
+      guard Set(arguments.map { (try? expressions.analyze($0, scope))?.kind.isTemporal == true }).count == 1 else {
+        return false
+      }
     case "_cast":
       guard case .constant(.string(let text), _)? = arguments.last, let type = MySQLType(encoded: text),
         type.range != nil || type.name == .decimal || !isStrict && (type.isText || type.stored == .bytea)
       else { return false }
     default:
       if Self.neverNull.contains(name) { return true }
-      guard Self.followingArguments.contains(name) || !isStrict && Self.textFunctions.contains(name) else { return false }
+      guard Self.followingArguments.contains(name) || !isStrict && Self.textFunctions.contains(name) else {
+        return false
+      }
     }
     return arguments.allSatisfy(isNotNull)
   }

@@ -456,6 +456,8 @@ package struct InsertPlan: Sendable {
     /// Who gives the value of a skipped or updated row to the next row, as InnoDB does; nil if each row keeps its value.
     package var reuse: Reuse?
     package enum Reuse: Sendable { case byTablet, byComputeNode }
+    /// Whether reserved values that no row gets are lost. MySQL hands them out again if the table is partitioned.
+    package var leavesGaps = true
     /// False in PostgreSQL's dialect, where the column's default generates values, and explicit ones only advance the counter.
     package var replacesNull = true
 

@@ -51,14 +51,19 @@ SELECT id, n, copies FROM book ORDER BY n;
 --> 64 | 10 | 0
 --> 65 | 11 | 0
 --> 67 | 12 | 0
--- Partitions pass values on, too.
+-- Partitions pass values on too, and leave no gaps for reserved ones.
 CREATE TABLE word (id int AUTO_INCREMENT, n int NOT NULL, hits int DEFAULT 0, PRIMARY KEY (id, n), UNIQUE (n))
   PARTITION BY HASH (n) PARTITIONS 2;
 --> OK
 INSERT IGNORE INTO word (n) VALUES (1), (1), (2), (2), (3);
 --> OK, 3 affected, id 1
+INSERT INTO word (n) VALUES (4), (1), (5);
+--> ERROR 1062 23000: Duplicate entry '1' for key 'n'
+INSERT INTO word (n) VALUES (6);
+--> OK, 1 affected, id 5
 SELECT * FROM word ORDER BY n;
 --> [id int | n int | hits int]
 --> 1 | 1 | 0
 --> 2 | 2 | 0
 --> 3 | 3 | 0
+--> 5 | 6 | 0
