@@ -62,7 +62,10 @@ extension MySQLBackend {
     }
     return (0..<count).map { place in
       guard place < fields.count, let bytes = fields[place] else { return .null }
-      return Expression(MySQLValue(received: bytes[...], encoding))
+      let value = Expression(MySQLValue(received: bytes[...], encoding))
+      // Unlike a literal, a field is not in the connection's character set.
+      return encoding.isConverted || session.state.mysqlSettings.collation == nil || bytes.allSatisfy { $0 < 0x80 }
+        ? value : .call("_value", value)
     }
   }
 

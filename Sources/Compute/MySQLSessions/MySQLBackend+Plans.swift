@@ -73,9 +73,13 @@ extension MySQLBackend {
   /// The plan cache knows statements by their texts. None of PostgreSQL's dialect begins with a zero.
   private func cacheText(_ text: MySQLText) -> String { "\0\(variables.mode.rawValue) \(text.template)" }
 
+  private func mayShare(_ text: MySQLText) -> Bool {
+    variables.selectLimit == nil && (!variables.convertsLiterals || text.text.utf8.allSatisfy { $0 < 0x80 })
+  }
+
   /// The statement with a plan that is there already.
   func sharedPlan(_ text: MySQLText, last: LastPlan?) -> Bound? {
-    guard variables.selectLimit == nil else { return nil }
+    guard mayShare(text) else { return nil }
     let types = text.values.map(\.type.oid)
     if let entry = last?.entry, entry.mode == variables.mode, entry.types == types,
       session.plans.valid(entry.command) != nil
@@ -90,7 +94,7 @@ extension MySQLBackend {
   }
 
   func newSharedPlan(_ text: MySQLText) async throws(SQLError) -> Bound? {
-    guard variables.selectLimit == nil, text.template.utf8.count <= StatementPlans.largeTextBytes,
+    guard mayShare(text), text.template.utf8.count <= StatementPlans.largeTextBytes,
       let parsed = try? await parse(text.template, arguments: nil), case .planned(let tree) = parsed.statement,
       !parsed.readsSession, !parsed.countsAllRows, parsed.parameterCount == text.values.count
     else { return nil }

@@ -314,23 +314,29 @@ extension MySQLBackend {
       return MySQLValue(.integer(number), value.type == .wholeNumber ? .int8 : .unsignedBigint)
     }
     if value.type == .unsignedBigint { return value }
-    if value.type == .latin1Literal || value.type.hasLatin1Bytes && session.image.hasLatin1Bytes,
-      case let text = value.text(),
-      MySQLLatin1.text(MySQLLatin1.bytes(text)) == text
-    {
-      return .latin1(text)
+    guard kind == .text else {
+      return kind == .integer
+        ? .integer(value.integer())
+        : kind.isNumber || kind == .bytes
+          ? MySQLValue(value.value, value.type.base) : .text(value.text(session.conversionContext))
     }
-    return kind == .integer
-      ? .integer(value.integer())
-      : kind.isNumber || kind == .bytes
-        ? MySQLValue(value.value, value.type.base) : .text(value.text(session.conversionContext))
+    let text = value.text(session.conversionContext)
+    let isLatin1 = value.type == .latin1Literal || value.type.hasLatin1Bytes && session.image.hasLatin1Bytes
+    guard !isLatin1 || Repertoire.latin1.replacingMissing(in: text) == nil else { return .text(text) }
+    var result: MySQLValue = isLatin1 ? .latin1(text) : .text(text)
+    if session.image.featureLevel >= FeatureLevel.castCollations { result.type.collation = value.type.folding }
+    return result
   }
 
   package func evaluate(_ expressions: [Expression], check: ([MySQLValue]) throws(SQLError) -> Void = { _ in })
     async throws(SQLError) -> [MySQLValue]
   {
     let literals = expressions.compactMap { expression -> MySQLValue? in
-      if case .constant(.string(let text), _) = expression { return .text(text) }
+      if case .constant(.string(let text), _) = expression {
+        let number = session.state.mysqlSettings.collation
+        let collation = number.flatMap { number in MySQLCollation.all.first { $0.number == number } } ?? .standard
+        return kept(MySQLValue(.text(text), .text.with(collation: collation.order)))
+      }
       if case .constant(.integer(let number), _) = expression { return .integer(number) }
       return nil
     }

@@ -43,6 +43,13 @@ extension MySQLBackend {
     for setting in settings where setting.name.hasPrefix("@@") {
       let name = String(setting.name.dropFirst(2))
       completion.changes.append(.variable(name, changed.shown(name)))
+      if name == "collation_connection" && (try? MySQLCollation.named(changed.text(name))) == nil
+        || name == "character_set_connection" && (try? MySQLCollation.of(characterSet: changed.text(name))) == nil
+      {
+        warn(
+          SQLError(mysql: 1273, "'\(changed.text(name))' is not supported, so it does not apply to literals"),
+          level: "Warning")
+      }
     }
   }
 
@@ -128,7 +135,8 @@ extension MySQLBackend {
     switch a[0].textValue {
     case "_assign":
       let modifier = Int32(clamping: a[4].integerValue ?? -1)
-      variables.values[name] = kept(MySQLValue(a[2], type(3).with(modifier: modifier)))
+      let order = a.dropFirst(5).first?.integerValue.map { TextCollation(oid: UInt16(clamping: $0)) }
+      variables.values[name] = kept(MySQLValue(a[2], type(3).with(modifier: modifier).with(collation: order)))
       return a[2]
     case "_variable": return try (variables.value(name) ?? .null).converted(to: type(2), session.conversionContext)
     case "last_insert_id":

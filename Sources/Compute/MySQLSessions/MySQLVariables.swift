@@ -32,6 +32,8 @@ package struct MySQLVariables: Sendable {
   private(set) var clientEncoding = ClientEncoding.utf8
   private(set) var resultEncoding = ClientEncoding.utf8
   private(set) var resultCollation = MySQLCollation.standard
+  /// Whether `character_set_connection` has other characters than the client's character set.
+  private(set) var convertsLiterals = false
 
   func value(_ name: String) -> MySQLValue? {
     switch name {
@@ -194,6 +196,9 @@ package struct MySQLVariables: Sendable {
     default: break
     }
     values["@@" + name] = value
+    convertsLiterals =
+      Repertoire(characterSet: self.text("character_set_client"))
+      != Repertoire(characterSet: self.text("character_set_connection"))
   }
 
   private static let synonyms = [

@@ -94,7 +94,9 @@ extension MySQLParser {
   }
 
   private mutating func characterSetType() throws(SQLError) -> MySQLType {
-    MySQLType(.longtext).completed(try .of(characterSet: word()))
+    var type = MySQLType(.longtext).completed(try .of(characterSet: word()))
+    if type.isText { type.cast = .toNamed }
+    return type
   }
 
   mutating func castType() throws(SQLError) -> MySQLType {
@@ -105,6 +107,7 @@ extension MySQLParser {
     var type = try self.type(isOfColumn: false)
     if type.isText { type.name = type.length == nil ? .longtext : .varchar }
     if type.name == .binary, type.length == nil { type.name = .longblob }
+    if type.isText { type.cast = type.collation == nil ? .toConnection : .toNamed }
     return type.completed(.standard)
   }
 

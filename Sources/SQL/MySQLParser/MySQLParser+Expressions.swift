@@ -158,9 +158,7 @@ extension MySQLParser {
   mutating func operand() throws(SQLError) -> Expression {
     switch token.kind {
     case .number: return try number()
-    // Definitions keep their texts in UTF-8.
-    case .string where mode.contains(.latin1Client) && session != nil: return Expression(.latin1(try string()))
-    case .string: return .string(try string())
+    case .string: return literal(try string())
     case .hexadecimal:
       let isString = lexer.bytes[token.start] | 0x20 == UInt8(ascii: "x")
       return .bytes(try take(.hexadecimal, "").content, isString: isString)
@@ -205,6 +203,21 @@ extension MySQLParser {
     return .column(parts, isStar: false, location: start)
   }
 
+  /// A string in `character_set_connection`. Definitions keep their texts in UTF-8.
+  private func literal(_ text: String) -> Expression {
+    guard let session, text.utf8.contains(where: { $0 >= 0x80 }) else { return .string(text) }
+    let repertoire = Repertoire(characterSet: session("@@character_set_connection")?.text())
+    let isConverted = repertoire != Repertoire(characterSet: session("@@character_set_client")?.text())
+    let text = isConverted ? repertoire.replacingMissing(in: text) ?? text : text
+    return (isConverted ? repertoire == .latin1 : mode.contains(.latin1Client))
+      ? Expression(.latin1(text)) : .string(text)
+  }
+
+  /// A string that names its character set, as in `_utf8mb4'a'`, has the default collation of that.
+  private func introduced(_ text: Expression, in collation: MySQLCollation) -> Expression {
+    session == nil && programScope == nil ? text : .call("_introduced", text, .integer(Int(collation.order.oid)))
+  }
+
   /// `{d '2020-01-02'}`, `{t …}` and `{ts …}` are literals. Any other word, as in `{fn ucase(s)}`, is ignored.
   private mutating func odbcEscape() throws(SQLError) -> Expression {
     try expect("{")
@@ -237,12 +250,13 @@ extension MySQLParser {
       "utc_date", "utc_time", "current_user":
       guard next.key != "(" else { break }
       return sessionValue(word + "()") ?? .call(word)
-    case "n": if isString(next) { return .string(try string()) }
+    case "n": if isString(next) { return introduced(.string(try string()), in: .standard) }
     case "_utf8", "_utf8mb3", "_utf8mb4", "_latin1", "_ascii":
       guard isString(next) else { break }
       place -= 1
       let text = try string()
-      return word == "_latin1" && session != nil ? Expression(.latin1(text)) : .string(text)
+      guard word == "_latin1" else { return introduced(.string(text), in: .standard) }
+      return introduced(session == nil ? .string(text) : Expression(.latin1(text)), in: try .of(characterSet: "latin1"))
     default: break
     }
     place -= 1
@@ -302,10 +316,13 @@ extension MySQLParser {
       throw SQLError(mysql: 1351, "A view, default or check cannot contain a variable")
     }
     if name == "@@timestamp" { return .call("unix_timestamp", .call("now", .integer(6))) }
-    guard let value = sessionValue(name) else {
+    guard var value = sessionValue(name) else {
       throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
     }
     guard !name.hasPrefix("@@") else { return value }
+    if programScope == nil, let order = session?(name)?.type.collation {
+      value = .call("_with_collation", value, .integer(Int(order.oid)))
+    }
     guard assignedVariables.contains(name) else {
       // An unset variable stays NULL for the whole statement.
       if programScope == nil, session?("unset " + name)?.value == .integer(1) { return .call("_unset", .string(name)) }

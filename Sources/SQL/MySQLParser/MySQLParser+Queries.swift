@@ -177,7 +177,7 @@ extension MySQLParser {
     let start = location
     let value = take("*") ? .column([], isStar: true, location: start) : try expression()
     var name = lexer.text(start..<min(peek(-1).end, start + 255))
-    switch value {
+    switch value.withoutIntroducer {
     case .column(_, true, _): return SelectTarget(expression: value, location: start)
     case .column(let parts, _, _): name = parts[parts.count - 1]
     case .constant(.string(let text), _) where name != "?":

@@ -25,7 +25,7 @@ extension MySQLParser {
     let (first, next) = (key, peek())
     let value = try expression()
     let name: String
-    switch value {
+    switch value.withoutIntroducer {
     case .constant(.string, _) where !first.isEmpty && isString(next):
       name = first == "n" ? "utf8" : String(first.dropFirst())
     case .function(let call)
@@ -38,7 +38,7 @@ extension MySQLParser {
 
   /// If a literal path names variables, as `$@i` or `$i`, it becomes `_xpath(path, 'name', value, …)`.
   mutating func withVariables(inXPath path: Expression) throws(SQLError) -> Expression {
-    guard case .constant(.string(let text), _) = path else { return path }
+    guard case .constant(.string(let text), _) = path.withoutIntroducer else { return path }
     let outer = (tokens, place)
     defer { (tokens, place) = outer }
     var (rest, arguments) = (text[...], [path])

@@ -185,12 +185,14 @@ extension MySQLParser {
   }
 
   mutating func settings() throws(SQLError) -> [MySQLStatement.Setting] {
-    if take("names") || take("character", "set") || take("charset") {
+    let isForAll = take("names")
+    if isForAll || take("character", "set") || take("charset") {
       var collation = take("default") ? .standard : try MySQLCollation.of(characterSet: word())
       if take("collate"), !take("default") { collation = try .named(word()) }
+      let connection = isForAll ? nil : session?("@@collation_database")?.text()
       return ["client", "connection", "results"].map {
         .init(name: "@@character_set_" + $0, value: .string(collation.characterSet))
-      } + [.init(name: "@@collation_connection", value: .string(collation.name))]
+      } + [.init(name: "@@collation_connection", value: .string(connection ?? collation.name))]
     }
     let scope = take(any: "session", "local", "global")
     var name = token.kind == .variable ? try variableName() : "@@" + (try word()).lowercased()

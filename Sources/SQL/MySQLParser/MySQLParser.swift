@@ -295,6 +295,11 @@ extension Expression {
   }
   func cast(to type: MySQLType) -> Expression { .call("_cast", self, .string(type.encoded)) }
 
+  /// `'a'` for `_utf8mb4'a'`.
+  package var withoutIntroducer: Expression {
+    if case .function(let call) = self, call.name == ["_introduced"] { call.arguments[0] } else { self }
+  }
+
   /// The value of a parameter or user variable, which can be unsigned.
   init(keepingSign value: MySQLValue) {
     self = value.type == .unsignedBigint ? .call("_without_sign", Expression(value)) : Expression(value)

@@ -137,7 +137,9 @@ final class ExpressionPlan {
 
   func holds(for values: [Value], as target: SQLType?, _ interpreter: Interpreter) -> Bool {
     guard target?.isSame(as: self.target ?? .void) ?? (self.target == nil),
-      used.allSatisfy({ values[$0.slot].type.isSame(as: $0.type) })
+      used.allSatisfy({
+        values[$0.slot].type.isSame(as: $0.type) && values[$0.slot].type.collation == $0.type.collation
+      })
     else { return false }
     guard generation != interpreter.generation else { return true }
     if let settings = expression?.dependencies.mysqlSettings, settings != interpreter.planner.session.mysql {

@@ -9,6 +9,12 @@ package struct MySQLType: Sendable, Hashable {
     case enumeration = "enum"
   }
 
+  /// Where CAST or CONVERT gets the collation of its text. The raw value is a flag in `encoded`.
+  package enum Cast: String, Sendable {
+    case toConnection = "s"
+    case toNamed = "e"
+  }
+
   package var name: Name
   /// Characters, bytes, bits, digits of a number, or digits of a second's fraction.
   package var length: Int?
@@ -28,6 +34,7 @@ package struct MySQLType: Sendable, Hashable {
   package var hasUUIDOrder = false
   /// A `timestamp` column has MariaDB's range, and reads local times as MariaDB does. Since feature level 25.
   package var isLimited = false
+  package var cast: Cast?
 
   package init(_ name: Name, length: Int? = nil, scale: Int? = nil, isUnsigned: Bool = false) {
     self.name = name
@@ -204,7 +211,7 @@ package struct MySQLType: Sendable, Hashable {
     let flags: String =
       (isUnsigned ? "u" : "") + (isZeroFilled ? "z" : "") + (followsUpdates ? "n" : "") + (isVirtual ? "v" : "")
       + (isLimited ? "l" : "")
-    let allFlags = hasUUIDOrder ? flags + "o" : repertoire == .unicode ? flags : flags + "c"
+    let allFlags = hasUUIDOrder ? flags + "o" : repertoire == .unicode ? flags + (cast?.rawValue ?? "") : flags + "c"
     return ArrayText.text(
       [name.rawValue, length.map(String.init), scale.map(String.init), allFlags, collation?.name] + labels)
   }
@@ -222,6 +229,7 @@ package struct MySQLType: Sendable, Hashable {
     collation = MySQLCollation.all.first { $0.name == parts[4] }
     labels = parts[5...].map { $0 ?? "" }
     (hasUUIDOrder, isLimited) = (flags.contains("o"), flags.contains("l"))
+    cast = flags.isEmpty ? nil : Cast(rawValue: flags)
     if flags.contains("c") { enforceCharacterSet() }
   }
 }

@@ -3,7 +3,7 @@ package enum Repertoire: Int64, Sendable {
   // Each contains those after it.
   case unicode, utf8mb3, latin1, ascii
 
-  init(characterSet: String?) {
+  package init(characterSet: String?) {
     switch characterSet {
     case "utf8mb3": self = .utf8mb3
     case "latin1": self = .latin1
@@ -13,7 +13,7 @@ package enum Repertoire: Int64, Sendable {
   }
 
   /// The text with `?` for each character that is missing; nil if none is.
-  func replacingMissing(in text: String) -> String? {
+  package func replacingMissing(in text: String) -> String? {
     let firstDoubtful: UInt8 = self == .utf8mb3 ? 0xF0 : 0x80
     guard self != .unicode, text.utf8.contains(where: { $0 >= firstDoubtful }),
       !text.unicodeScalars.allSatisfy(contains)

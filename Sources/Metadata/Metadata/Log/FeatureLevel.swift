@@ -168,6 +168,8 @@ package enum FeatureLevel {
   package static let mysqlQueries: UInt32 = 25
   /// MySQL's new views keep `collation_connection`. In them and in new defaults, USER() and VERSION() give MySQL's answers.
   package static let mysqlViews: UInt32 = 26
+  /// MySQL's casts, user variables and JSON_UNQUOTE have MariaDB's collations, and literals can be in latin1.
+  package static let castCollations: UInt32 = 27
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.
   package static let joinColumnOrder: UInt32 = 21
 }

@@ -1,3 +1,4 @@
+import MySQLParser
 import MySQLValues
 import SQLTree
 import SQLTypes
@@ -22,7 +23,7 @@ struct CharacterSetCalls: AnalyzerPart {
   func coercibility(of value: TypedExpression, written: Expression) throws(SQLError) -> Int {
     if value.kind != .text, value.kind != .bytes { return typing.isBit(value) ? 2 : 5 }
     if case .column(let relation, _, _) = value, analyzer.query(ofRelation: relation) == nil { return 2 }
-    switch written {
+    switch written.withoutIntroducer {
     case .collate: return 0
     case .constant: return value.isNullLiteral ? 6 : 4
     case .function(let call) where call.name == ["_cast"] || call.name == ["_value"] && call.arguments.count > 1:
@@ -40,11 +41,14 @@ struct CharacterSetCalls: AnalyzerPart {
   func collation(of value: TypedExpression) throws(SQLError) -> MySQLCollation {
     guard value.kind == .text, !value.isNullLiteral else { return .binary }
     if value.type == .json, !value.relations.isEmpty { return .byCodePoint }
-    if value.type == .latin1Literal { return try .of(characterSet: "latin1") }
+    if value.type == .latin1Literal, !value.isVariableText, connection.characterSet != "latin1" {
+      return try .of(characterSet: "latin1")
+    }
     let compared = try typing.mysqlCollation([value], isCompared: true)
     let order = value.type.collation ?? compared ?? .padded
     func declared(_ part: TypedExpression) -> [MySQLCollation] {
-      typing.declaredType(of: part)?.collation.map { [$0] } ?? part.children.flatMap(declared)
+      guard part.operands(of: InlinedCollations.boundary) == nil else { return [] }
+      return typing.declaredType(of: part)?.collation.map { [$0] } ?? part.children.flatMap(declared)
     }
     return (declared(value) + [connection] + MySQLCollation.all).first {
       $0 != .binary && $0.order.former == order.former

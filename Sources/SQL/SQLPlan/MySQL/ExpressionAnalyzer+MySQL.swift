@@ -95,7 +95,9 @@ extension ExpressionAnalyzer {
     let name = call.name[0]
     if let other = try typing.rewritten(call) {
       let value = try analyze(other, scope)
-      return name == "_value" && call.arguments.count > 1 ? typing.userVariable(value) : value
+      guard name == "_value" else { return value }
+      let isVariable = call.arguments.count > 1
+      return mixed.sessionValue(isVariable ? typing.userVariable(value) : value, isVariable: isVariable)
     }
     if name == StoredFunctions.groupRow { return try StoredFunctions(analyzer: analyzer).groupRow(call, scope) }
     let arguments = try all(call.arguments, scope)
@@ -103,6 +105,7 @@ extension ExpressionAnalyzer {
       return typing.declaring(
         try typing.fitted(arguments[0], type, analyzer.available(type.stored), column: "", []), as: type)
     }
+    if let value = try mixed.call(name, arguments) { return value }
     if let value = try RareCalls(analyzer: analyzer).call(call, arguments) { return value }
     if let value = try RevisedCalls(analyzer)?.call(name, arguments) { return value }
     if let value = try typing.numberCall(name, arguments) { return value }

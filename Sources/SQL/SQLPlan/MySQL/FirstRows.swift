@@ -16,7 +16,7 @@ struct FirstRows {
   func besideExtremes(_ query: Query) -> Query? {
     guard case .select(var select) = query.body, select.hasAggregates,
       query.ownExpressions.flatMap(\.aggregates).contains(where: { ["min", "max"].contains($0.signature.name) }),
-      areShown(query, select)
+      areShown(query, select) || showsSpelling(query, select)
     else { return nil }
     let test = TypedExpression.coalesce([.aggregate(Self.marker)] + Self.marker.arguments, .bool)
     select.having = .all((select.having?.conjuncts ?? []) + [test])
@@ -33,6 +33,23 @@ struct FirstRows {
       case .column, .subquery: return !fixed.isSuperset(of: rangeTable.columns(in: [part], of: Set(query.ownRelations)))
       default: return part.children.contains(where: varies)
       }
+    }
+    return select.outputs(query).contains(where: varies)
+  }
+
+  /// Whether it shows a text that the rows of a group can spell differently, such as a `_ci` key.
+  private func showsSpelling(_ query: Query, _ select: Select) -> Bool {
+    func hasOneRow(_ id: Int) -> Bool {
+      guard case .table(let table) = rangeTable[id].source, let key = rewriter.image.rowKey(of: table.id) else {
+        return false
+      }
+      return fixedInGroups(select).isSuperset(
+        of: key.parts.map { .column(relation: id, index: $0.column - 1, rangeTable[id].columns[$0.column - 1].type) })
+    }
+    func varies(_ part: TypedExpression) -> Bool {
+      if case .aggregate = part { return false }
+      guard part.type.isFoldedText, !part.hasAggregate else { return part.children.contains(where: varies) }
+      return !part.relations.intersection(query.ownRelations).allSatisfy(hasOneRow)
     }
     return select.outputs(query).contains(where: varies)
   }

@@ -55,7 +55,11 @@ struct Latin1Bytes: AnalyzerPart {
   private func isLatin1(_ type: SQLType) -> Bool { type.hasLatin1Bytes && isAvailable }
 
   private func isLatin1(_ value: TypedExpression) -> Bool {
-    isLatin1(value.type) || analyzer.latin1Uses.areUnified && isOlder(value)
+    // The parser marks the literals of a session, but not those of views and programs.
+    if value.type == .unknown, value.type.collation == nil, analyzer.viewCollation != nil || analyzer.variables != nil {
+      return value.literal != nil && isLatin1(.text.with(collation: analyzer.literals.collation(of: value)))
+    }
+    return isLatin1(value.type) || analyzer.latin1Uses.areUnified && isOlder(value)
   }
 
   /// false within a stored expression, which keeps its results.

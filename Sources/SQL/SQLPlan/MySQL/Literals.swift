@@ -14,14 +14,29 @@ struct Literals: AnalyzerPart {
     return order == .general ? nil : order
   }
 
-  /// The collation in the type of a literal. One of latin1 would also change its bytes, so it applies only to comparisons.
+  /// The collation in the type of a literal. One of latin1 also changes its bytes, so it formerly applied only to comparisons.
   var collation: TextCollation {
-    connection.flatMap { $0.name.hasPrefix("latin1") ? nil : $0 } ?? analyzer.available(.general)
+    connection.flatMap { $0.isLatin1 && !mixed.isRevised ? nil : $0 } ?? analyzer.available(.general)
+  }
+
+  /// The collation of a text that has none in its type. A definition keeps a literal that latin1 cannot hold.
+  func collation(of text: TypedExpression) -> TextCollation {
+    let own = collation
+    guard own.isLatin1 else {
+      return text.type == .latin1Literal && mixed.isRevised
+        ? (try? MySQLCollation.of(characterSet: "latin1").order) ?? own : own
+    }
+    return text.literal?.textValue.flatMap(Repertoire.latin1.replacingMissing) == nil ? own : .general
   }
 
   /// The collations that compete among texts of which none has its own.
   func collations(of texts: [TypedExpression], isCompared: Bool) -> [TextCollation] {
     let own = isCompared ? connection ?? collation : collation
+    if mixed.isRevised, !texts.isEmpty {
+      let found = texts.map { $0.type.collation ?? collation(of: $0) }
+      let strong = found.allSatisfy { $0 == .general } ? [] : texts.filter { !isCoercible($0) }
+      return strong.isEmpty ? found : strong.map { $0.type.folding?.revised ?? .general }
+    }
     guard own.former == .folded || texts.allSatisfy(isCoercible) else { return [analyzer.available(.general)] }
     // A view's literals keep the view's collation.
     let found = texts.map { $0.relations.isEmpty || $0.type.collation == collation ? own : $0.type.collation ?? own }
@@ -39,9 +54,11 @@ struct Literals: AnalyzerPart {
     givesWay(text) && order.isFolded ? typing.retyped(text, text.type.with(collation: order)) : .collate(text, order)
   }
 
-  /// A cast to a text leaves `collation_connection` to a literal or a number.
+  /// Before `FeatureLevel.castCollations`, a cast to a text leaves `collation_connection` to a literal or a number.
   func target(_ type: MySQLType, ofCasting value: TypedExpression) -> MySQLType {
-    guard type.collation == .standard, collation == connection, isCoercible(value) else { return type }
+    guard !mixed.isRevised, type.collation == .standard, collation == connection, isCoercible(value) else {
+      return type
+    }
     var type = type
     type.collation = CharacterSetCalls(analyzer: analyzer).connection
     return type
@@ -56,9 +73,9 @@ struct Literals: AnalyzerPart {
     return strong.isEmpty ? operands : strong
   }
 
-  /// Whether all texts in the value come from literals or numbers. False in older views and in stored expressions.
+  /// Whether all texts in the value come from literals or numbers. False in older views and stored expressions.
   func isCoercible(_ value: TypedExpression) -> Bool {
-    guard analyzer.expressionLevel == nil, analyzer.viewCollation != 0 else { return false }
+    guard analyzer.expressionLevel == nil || mixed.isRevised, analyzer.viewCollation != 0 else { return false }
     guard value.kind == .text else { return value.kind != .bytes && value.kind != .other || value.relations.isEmpty }
     switch value {
     case .column, .subquery:
@@ -66,6 +83,9 @@ struct Literals: AnalyzerPart {
     case .collate: return false
     case .parameter: return analyzer.variables == nil
     case .call(let call) where call.isRoutine || call.declared?.collation != nil: return false
+    case .call(let call) where call.givesJSONText: return true
+    case .call(let call) where call.givesImplicitCollation && mixed.isRevised: return false
+    case .constant: return !value.isVariableText
     case .aggregate(let call): return call.arguments.allSatisfy(isCoercible)
     case .window(let call): return call.arguments.allSatisfy(isCoercible)
     default: return value.children.allSatisfy(isCoercible)

@@ -54,7 +54,10 @@ struct RareCalls: AnalyzerPart {
       let number = try texts.coercibility(of: a[0], written: call.arguments[0])
       return try typing.converted(texts.answer(String(number), about: a[0]), to: .int8)
     case ("charset", 1), ("collation", 1):
-      guard let named = call.arguments[0].castCollation, named != .standard else { return nil }
+      guard case .function(let cast) = call.arguments[0], let type = cast.castType,
+        let named = mixed.target(type).collation,
+        named != .standard || type.cast != nil && mixed.isRevised
+      else { return nil }
       return try texts.answer(name == "charset" ? named.characterSet : named.name, about: a[0])
     default: return RareMySQLFunctions.named(name) == nil ? nil : try typing.mysqlFunction(name, a)
     }

@@ -73,7 +73,7 @@ extension TypeResolver {
       return try converted(arguments[0], to: .bytea)
     }
     let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
-    let collation = isBinary ? nil : try mysqlCollation(arguments)
+    let collation = isBinary ? nil : try mysqlCollation(mixed.deciding(arguments, letters: letters))
     // The functions in SQL ask only whether to ignore letter case.
     var order = try isBinary || !function.needsCollation ? nil : mysqlCollation(arguments, isCompared: true)
     if function.sql != nil, order?.isFoldedWithCase == true { order = nil }
@@ -104,7 +104,9 @@ extension TypeResolver {
       } else {
         try apply(function.name, values, type)
       }
-    return isBinary && function.result == "s" ? try apply("_bytes", [result], .bytea) : result
+    if isBinary, function.result == "s" { return try apply("_bytes", [result], .bytea) }
+    return resultType != nil
+      ? result : mixed.result(result, of: zip(letters, arguments).lazy.filter { "st".contains($0.0) }.map(\.1))
   }
 
   private static let types: [Character: SQLType] = [
@@ -228,11 +230,14 @@ extension TypeResolver {
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: true)
       let value =
         try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
-      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base }
+      let order = try value.kind == .text && mixed.isRevised ? mysqlCollation([a[1]]) : nil
+      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base.with(collation: order) }
       return sessionCall(
         name,
         [a[0], value]
-          + (value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type).literals,
+          + (value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type).literals + [
+            .integer(Int(order?.oid ?? 0))
+          ],
         value.type)
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
@@ -240,7 +245,10 @@ extension TypeResolver {
         analyzer.variableTypes[a[0]]
         ?? (a[1].type == .unknown
           ? .text : isUnsigned(a[1]) && a[1].kind == .integer ? .unsignedBigint : a[1].type.wide)
-      return userVariable(sessionCall(name, [a[0]] + type.literals, type))
+      // The default collation would also apply beside a column of PostgreSQL's dialect.
+      let order = type.collation ?? (type == .text && mixed.isRevised ? a[1].type.collation : nil)
+      return userVariable(
+        sessionCall(name, [a[0]] + type.literals, type.with(collation: order == .general ? nil : order)))
     case ("last_insert_id", 1): return sessionCall(name, [try converted(a[0], to: .int8)], .int8)
     case ("get_lock", 2), ("release_lock", 1), ("is_free_lock", 1), ("is_used_lock", 1), ("release_all_locks", 0):
       return sessionCall(name, try a.map { value throws(SQLError) in try converted(value, to: .text) }, .int8)
@@ -258,9 +266,13 @@ extension TypeResolver {
 
   /// For `column LIKE 'abc%'`, the range that an index can find.
   private func prefixRange(_ a: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
-    guard case .column = a[0], a[0].kind == .text || a[0].kind == .bytes, a[1].type == .unknown,
+    guard case .column = a[0], a[0].kind == .text || a[0].kind == .bytes,
+      a[1].type == .unknown || a[1].type == .text && a[0].kind == .text && mixed.isRevised,
       let pattern = a[1].literal?.textValue, let escape = a.count > 2 ? a[2].literal?.textValue : "\\"
     else { return [] }
+    if a[1].type.collation != nil, a[0].kind == .text, try mysqlCollation(a, isCompared: true) != a[0].type.collation {
+      return []
+    }
     let literal = LikePattern.literalPrefix(of: try LikePattern.replacingEscape(pattern, escape))
     guard let (prefix, end) = (a[0].type.collation ?? .binary).range(beginningWith: literal) else { return [] }
     return [

@@ -20,6 +20,9 @@ extension TypeResolver {
     if source == .unsignedBigint, target == .int8 {
       return try apply("_convert", [value] + source.literals + target.literals, target)
     }
+    if kind == .text, value.isVariableText {
+      return try converted(retyped(value, source.with(collation: nil)), to: target)
+    }
     if source == target || source.base == target { return value }
     if kind == .other { return try cast(source == .unknown ? value : converted(value, to: .text), to: target, at: -1) }
     if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
@@ -90,7 +93,7 @@ extension TypeResolver {
         return try apply("_" + name, arguments, type)
       }
     }
-    let values = arguments.compactMap { if case .constant(let value, _) = $0 { value } else { nil } }
+    let values = arguments.compactMap(\.literal)
     let readsSession =
       name == "from_unixtime" || name.hasPrefix("_extreme_date") || name.hasPrefix("convert_tz")
       || type.base == .timestamptz
@@ -144,37 +147,9 @@ extension TypeResolver {
 
   // MARK: Several values
 
-  /// The collation in which texts are compared. Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
+  /// The collation in which texts are compared or combined.
   func mysqlCollation(_ values: [TypedExpression], isCompared: Bool = false) throws(SQLError) -> TextCollation? {
-    let texts = values.filter { $0.kind == .text }
-    let strong = texts.filter {
-      !$0.relations.isEmpty && !analyzer.literals.givesWay($0) || $0.hasExplicitCollation || hasDeclaredCollation($0)
-    }
-    let found =
-      try strong.isEmpty ? analyzer.literals.collations(of: texts, isCompared: isCompared) : collations(of: strong)
-    // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
-    var folded = found.min { (Self.rank($0), $0.former.oid) < (Self.rank($1), $1.former.oid) }
-    // An older column keeps its rules and its index, also beside COLLATE.
-    if let former = folded?.former, former.revised == folded, strong.contains(where: { $0.type.folding == former }) {
-      folded = former
-    }
-    if folded == .folded, isCompared, RevisedCollations(analyzer: analyzer).followForeignKey(strong) {
-      folded = .general
-    }
-    return found.first { !$0.isFolded } ?? folded
-  }
-
-  /// Whether a text gets a collation other than the default from a variable or a stored function.
-  private func hasDeclaredCollation(_ value: TypedExpression) -> Bool {
-    guard let order = value.type.collation, order.former != .folded else { return false }
-    return value.contains(intoQueries: false) {
-      declaredType(of: $0).flatMap { analyzer.available($0.stored).collation } == order
-    }
-  }
-
-  private static func rank(_ collation: TextCollation) -> Int {
-    (collation.former == .folded ? 1 : collation.name.hasPrefix("latin1") ? 3 : 0)
-      - (collation.isFoldedWithCase ? 1 : 0)
+    try mixed.collation(values, isCompared: isCompared)
   }
 
   /// The type of the branches of CASE, COALESCE or UNION.
@@ -230,7 +205,7 @@ extension TypeResolver {
       if type == .text, value.type == .json, !value.isColumn {
         value = try apply("json_unquote", [value], .text)
       }
-      value = try converted(value, to: type.base)
+      value = mixed.compared(try converted(value, to: type.base), as: type)
       if isPadded { return .collate(value, .padded) }
       guard let collation = type.collation, value.type.folding != type.folding else { return value }
       return .collate(value, collation)
@@ -392,7 +367,14 @@ extension TypedExpression {
 
   var kind: MySQLValue.Kind { MySQLValue.Kind(type) }
   var isInteger: Bool { kind == .integer || type == .hexadecimalLiteral }
-  var literal: StoredValue? { if case .constant(let value, _) = self { value } else { nil } }
+  var literal: StoredValue? {
+    switch self {
+    case .constant(let value, _): value
+    case .call(let call) where call.type.collation != nil && call.signature.name == InlinedCollations.boundary:
+      call.arguments[0].literal
+    default: nil
+    }
+  }
   fileprivate var isColumn: Bool { if case .column = self { true } else { false } }
   var isNullLiteral: Bool { literal == .null }
   var isRoutineCall: Bool { if case .call(let call) = self { call.isRoutine } else { false } }

@@ -132,6 +132,8 @@ extension WriteAnalyzer {
           mysql: 4140, "Column '\(table.columns[index].name)' cannot be changed more than once in one statement")
       }
     }
+    let written = items.lazy.compactMap { try? targetColumn($0.targets[0], table) }
+    if !VariableOrder(analyzer: analyzer).columns(written, value: { values[$0] }).isEmpty { analyzer.needsSteps = true }
     return values
   }
 

@@ -136,6 +136,7 @@ struct InsertPlanner {
     // The keys of an upsert's rows are compared with each other before they reach a tablet. Entries need final values too.
     let isCompared = rows.count > 1 && statement.onConflict != nil && statement.mysql == nil
     let compared = indexedColumns.union(isCompared || statement.replaces && hasGuardedKeys ? uniqueColumns : [])
+    let order = statement.mysql == nil ? Array(table.columns.indices) : given
     for row in rows {
       guard row.count == width else {
         if statement.mysql != nil { try checkCount(row.count, extra: -1) }
@@ -143,16 +144,13 @@ struct InsertPlanner {
           .syntaxError, "VALUES lists must all be the same length", at: row.first.map { analyzer.location($0) } ?? -1)
       }
       try checkCount(row.count, extra: row.count > given.count ? analyzer.location(row[given.count]) : -1)
-      var typed: [TypedExpression] = []
-      for index in table.columns.indices {
+      var typed = table.columns.indices.map { defaults[$0] ?? .constant(.null, .unknown) }
+      for index in order {
         guard let place = given.prefix(width).firstIndex(of: index),
           !(rowDefaults.columns.contains(index) && row[place].isDefault)
-        else {
-          typed.append(defaults[index] ?? .constant(.null, .unknown))
-          continue
-        }
+        else { continue }
         let isInParts = place < statement.columns.count && !statement.columns[place].indirection.isEmpty
-        typed.append(try isInParts ? valueOfParts(row, index, scope) : value(at: place, in: row, scope))
+        typed[index] = try isInParts ? valueOfParts(row, index, scope) : value(at: place, in: row, scope)
       }
       try rowDefaults.complete(&typed, written: row, given: given)
       var parameters: [PlanParameter] = []
@@ -168,12 +166,15 @@ struct InsertPlanner {
       typedRows.append(typed)
       parameterRows.append(parameters)
     }
-    guard readsTables else { return .values(parameterRows) }
-    let slots = try slots(takingValuesOf: &typedRows)
+    let variables = VariableOrder(analyzer: analyzer)
+    let keepsOrder = typedRows.contains { row in !variables.columns(given) { row[$0] }.isEmpty }
+    guard readsTables || keepsOrder else { return .values(parameterRows) }
+    var slots = try slots(takingValuesOf: &typedRows)
     var query = Query(
       body: joinsRuleRows ? .select(select(typedRows, from: joined)) : .values(typedRows),
       columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
       outputRelation: -1)
+    if keepsOrder { variables.apply(given, to: &query, &slots) }
     query.commonTables = common
     analyzer.noteFrozenReads(of: query, insertedInto: table)
     return .query(

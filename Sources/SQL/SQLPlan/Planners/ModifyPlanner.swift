@@ -367,7 +367,8 @@ struct ModifyPlanner {
     if isOneOfSeveral, analyzer.mysql != nil, action.event == .delete, !cascadesToItself {
       try refuseReadsOfPendingNulls()
     }
-    if !isWatched, counter == nil, !rows.postponesAllValues, !movesRows, !rows.reinsertsRows,
+    if !isWatched, counter == nil, !rows.postponesAllValues, action.orderedColumns.isEmpty, !movesRows,
+      !rows.reinsertsRows,
       !analyzer.dependencies.runsRoutines,
       !rows.tracksRows, !maySkipRows, !limitsTableScan, rows.skipping == nil,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty

@@ -47,7 +47,7 @@ package struct RoutineVariables: Sendable, Hashable {
       && left.formerFunctionLevel == right.formerFunctionLevel && left.collation == right.collation
       && left.literalSettings == right.literalSettings && left.declaredCollations == right.declaredCollations
       && left.callCollation == right.callCollation
-      && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
+      && left.types.elementsEqual(right.types) { $0.isSame(as: $1) && $0.collation == $1.collation }
   }
 
   package func hash(into hasher: inout Hasher) { hasher.combine(types) }

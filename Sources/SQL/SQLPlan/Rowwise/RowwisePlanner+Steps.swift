@@ -31,7 +31,11 @@ extension RowwisePlanner {
 
   /// Replaces the values that call such a routine by NULL, and returns the query that computes them from the row as it was found.
   func postponeValues(of action: inout Action) throws(SQLError) -> RowwisePlan.LateValues? {
-    let late = action.values.filter { isLate($1) }.sorted { $0.key < $1.key }
+    var ordered = action.orderedColumns.compactMap { column in action.values[column].map { (key: column, value: $0) } }
+    // `SharedValues` are computed before the others. Naming each value twice makes them all shared.
+    if !TypedExpression.sharedSites(ordered.map(\.value)).isEmpty { ordered += ordered }
+    let late =
+      ordered + action.values.filter { isLate($1) && !action.orderedColumns.contains($0) }.sorted { $0.key < $1.key }
     guard !late.isEmpty || action.lateCondition != nil else { return nil }
     for (column, value) in late { action.values[column] = .constant(.null, value.type) }
     return try lateValues(late, where: action.lateCondition)

@@ -11,6 +11,8 @@ final class RowwisePlanner {
     var values: [Int: TypedExpression] = [:]
     /// See `postpone`.
     var lateCondition: TypedExpression?
+    /// See `VariableOrder`. Their values are postponed.
+    var orderedColumns: [Int] = []
   }
 
   let analyzer: Analyzer
@@ -338,6 +340,9 @@ final class RowwisePlanner {
     }
     for (column, value) in try analyzer.writes.assignments(items, written, scope, generates: false) {
       action.values[column] = value
+    }
+    if analyzer.isStepwise {
+      action.orderedColumns = VariableOrder(analyzer: analyzer).columns(assigned) { action.values[$0] }
     }
     require(.update, assigned)
     return action

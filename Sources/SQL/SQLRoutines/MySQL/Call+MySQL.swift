@@ -165,7 +165,9 @@ extension Call {
       if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
       if names[place] == "@@sql_mode", let modeText { value = .text(modeText) }
       let isText = MySQLValue.Kind(value.type) == .text
-      set(sql.sessionSlots[place], Value(value.value, isText ? .text.with(collation: .general) : value.type))
+      let type = isText ? SQLType.text.with(collation: value.type.collation ?? .general) : value.type
+      if variables[sql.sessionSlots[place]].type.collation != type.collation { forgetPlans() }
+      set(sql.sessionSlots[place], Value(value.value, type))
     }
   }
 

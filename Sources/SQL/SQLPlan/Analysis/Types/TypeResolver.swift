@@ -321,6 +321,7 @@ struct TypeResolver: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     if mysql != nil {
       let value = try convertedBranch(expression, to: type)
+      if expression.isVariableText { return mixed.implicit(value, type.collation) }
       let differs = expression.type.isFolded && type.category == .string && type.folding != expression.type.folding
       return differs ? analyzer.literals.collating(value, by: type.folding ?? .binary) : value
     }
@@ -336,7 +337,9 @@ struct TypeResolver: AnalyzerPart {
   func resolveUnknown(_ expression: TypedExpression) throws(SQLError) -> TypedExpression {
     guard expression.type.oid == SQLType.unknown.oid else { return expression }
     let text = try coerce(expression, to: .text, .implicit)
-    return mysql == nil ? text : retyped(text, .text.with(collation: analyzer.literals.collation))
+    guard mysql != nil else { return text }
+    if expression.isVariableText { return mixed.implicit(text, expression.type.collation) }
+    return retyped(text, .text.with(collation: analyzer.literals.collation(of: expression)))
   }
 
   // MARK: - Assignment
