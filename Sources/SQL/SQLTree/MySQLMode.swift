@@ -28,7 +28,7 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let refusesNull = MySQLMode(rawValue: 4096)
   /// IGNORE: a row that violates a constraint is skipped.
   package static let ignores = MySQLMode(rawValue: 1 << 16)
-  /// An UPDATE that makes values fit: the compute node does that, so that it can warn.
+  /// The compute node converts the values, so that it can warn: in an UPDATE, or in a query whose warnings a handler takes.
   package static let warns = MySQLMode(rawValue: 8192)
   /// A date such as February 30 is an error, because MariaDB would keep it and Kunlog cannot.
   package static let allowInvalidDates = MySQLMode(rawValue: 16384)

@@ -4,6 +4,8 @@ import SQLTree
 /// Parses the body of a stored program: blocks, declarations and control structures. `parser` reads the SQL within it.
 final class BodyParser {
   var parser: MySQLParser
+  /// Whether a handler of an enclosing block takes warnings about values.
+  private var watchesWarnings = false
 
   fileprivate init(_ parser: MySQLParser) { self.parser = parser }
 
@@ -146,7 +148,11 @@ final class BodyParser {
 
   func sql(from start: SourceLocation, _ tree: Statement) -> Program.SQL {
     let text = parser.lexer.text(start..<max(start, parser.peek(-1).end))
-    return scope.takeSQL(text, tree)
+    guard watchesWarnings, case .select(var query) = tree, query.mysql?.contains(.assigns) == true else {
+      return scope.takeSQL(text, tree)
+    }
+    query.mysql?.insert(.warns)
+    return scope.takeSQL(text, .select(query))
   }
 
   // MARK: Control
@@ -265,6 +271,9 @@ final class BodyParser {
       }
       try parser.expect(";")
     }
+    let outerWatches = watchesWarnings
+    defer { watchesWarnings = outerWatches }
+    if handlers.contains(where: \.takesValueWarnings) { watchesWarnings = true }
     let body = try steps(until: "end")
     try parser.expect("end")
     let cursors = scope.declared.cursors.dropFirst(outer.cursors.count).map(\.slot)
@@ -361,4 +370,13 @@ extension MySQLParser {
     defer { self = reader.parser }
     return try reader.body(of: definition)
   }
+}
+
+extension Program.Handler {
+  /// Whether it matches a warning about a value.
+  package var takesValueWarnings: Bool { !Self.valueConditions.isDisjoint(with: conditions) }
+
+  private static let valueConditions = Set<Program.Condition>(
+    [.warning] + [1264, 1265, 1292, 1365, 1366].map { .number($0) }
+      + ["01000", "22003", "22007", "22012"].map { .state($0) })
 }

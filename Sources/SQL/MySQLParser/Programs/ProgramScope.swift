@@ -83,9 +83,10 @@ struct ProgramScope {
   mutating func takeSQL(_ text: String, _ tree: Statement) -> Program.SQL {
     let read = exchange(&self.read, with: [])
     program.sqlCount += 1
+    let mode = if case .select(let query) = tree { query.mysql } else { program.mysql }
     // The plan cache knows statements by their texts. None of PostgreSQL's dialect begins with a zero.
     return Program.SQL(
-      "\0\(program.mysql?.rawValue ?? 0) \(text)", tree, names: declared.variables + read, number: program.sqlCount - 1,
+      "\0\(mode?.rawValue ?? 0) \(text)", tree, names: declared.variables + read, number: program.sqlCount - 1,
       sessionSlots: read.map(\.slot))
   }
 }

@@ -29,9 +29,8 @@ extension Analyzer {
       query = try SetOperations(analyzer: self).query(statement, scope)
       selectScope = nil
     }
-    query.commonTables = tables
+    query.commonTables = CheckedRows(analyzer: self).placed(tables)
     if mysql?.contains(.assigns) == true { query = typing.unrounded(query) }
-    conditions.finish(&query, isLimited: statement.limit != nil)
     if let locks = try LockingClauses(analyzer: self).tabletLocks(statement.locking, query) {
       subqueryLocks.append(locks)
     }

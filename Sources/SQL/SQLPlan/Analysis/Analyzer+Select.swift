@@ -93,6 +93,7 @@ extension Analyzer {
       query.orderBy = GroupingSets.totalsLast(orderBy, keys: groupBy)
     }
     if orderBy.isEmpty { query.orderBy = try implicitOrder(of: select, statement, scope) }
+    CheckedRows(analyzer: self).place(in: &query, &select, sets: &sets, isLimited: statement.limit != nil)
     return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
   }
 

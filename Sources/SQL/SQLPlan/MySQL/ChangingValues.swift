@@ -93,8 +93,12 @@ extension Analyzer {
 extension RowwisePlanner {
   /// The WHERE of UPDATE or DELETE.
   func rowCondition(_ condition: Expression) throws(SQLError) -> TypedExpression {
+    guard analyzer.changing != ChangingValues() else {
+      return try ExpressionConditions(analyzer: analyzer).rowCondition(over: joined) { () throws(SQLError) in
+        try test(condition, scope)
+      }
+    }
     let fixed = try test(condition, scope)
-    guard analyzer.changing != ChangingValues() else { return fixed }
     analyzer.isInRowCondition = true
     defer { analyzer.isInRowCondition = false }
     return try ScanCondition(analyzer: analyzer, table: table, relation: target.relation)

@@ -2,16 +2,23 @@ import MySQLValues
 import SQLTree
 import SQLTypes
 
-/// The errors and warnings of expressions outside of INSERT and UPDATE.
+/// The errors and warnings of a division by zero or a non-numeric string. The analysis wraps such operands in checks, and
+/// `CheckedRows` and `SkippedOperands` then limit the checks to the rows and operands that MySQL computes.
 struct ExpressionConditions: AnalyzerPart {
-  /// The parts of a select list that strict mode checks.
-  enum Reach { case nothing, functionArguments, everything }
+  /// The parts of a query that strict mode checks.
+  enum Reach {
+    case outsideQueries, nothing, functionArguments
+    /// Also the values that SELECT … INTO assigns.
+    case returned
+    case everything
+  }
 
   struct State {
-    var reach = Reach.nothing
-    /// For the next query. Only the statement itself and the scalar subqueries of select lists get checks: elsewhere a shard
-    /// may compute rows that MySQL's plan never reads.
-    var nextReach = Reach.functionArguments
+    var reach = Reach.outsideQueries
+    /// For the next query, which otherwise inherits `reach`.
+    var nextReach: Reach?
+    /// The statement's mode, which also applies in its views.
+    var mode: MySQLMode = []
     var hasChecks = false
     /// The number of values that `SkippedOperands` keeps.
     var keptCount = 0
@@ -24,55 +31,86 @@ struct ExpressionConditions: AnalyzerPart {
 
   let analyzer: Analyzer
 
-  /// Whether a division by zero or a non-numeric string is an error here. SELECT … INTO spares the arguments of aggregates.
-  var isStrict: Bool {
-    analyzer.checks.reach == .everything
-      && (analyzer.clause == .select
-        || analyzer.clause == .aggregateArgument && analyzer.mysql?.contains(.assigns) == false)
+  /// Whether a division by zero or a non-numeric string is an error here.
+  private var isStrict: Bool {
+    guard analyzer.checks.mode.contains(.strict), isInQuery else { return false }
+    // The keys of groups must equal their copies in the other clauses.
+    return analyzer.checks.reach == .everything
+      || analyzer.checks.reach == .returned && [.select, .groupBy, .having, .orderBy].contains(analyzer.clause)
+  }
+
+  /// Whether it is an error or a warning.
+  var isChecked: Bool { isStrict || analyzer.isProgramExpression || analyzer.checks.mode.contains(.warns) && isInQuery }
+
+  private var isInQuery: Bool {
+    switch analyzer.clause {
+    case .select, .joinOn, .whereClause, .groupBy, .having, .orderBy, .aggregateArgument, .windowArgument,
+      .windowDefinition:
+      analyzer.checks.reach != .nothing && analyzer.checks.reach != .outsideQueries && analyzer.expressionLevel == nil
+    default: false
+    }
+  }
+
+  /// Whether this is VALUES or SET of a write that a division by zero fails.
+  var isStoring: Bool {
+    analyzer.mysql?.isSuperset(of: [.strict, .errorForDivisionByZero]) == true
+      && (analyzer.clause == .values || analyzer.clause == .updateSource)
   }
 
   /// Comes before the analysis of each query.
   func begin(_ statement: SelectStatement) {
-    let reach = exchange(&analyzer.checks.nextReach, with: .nothing)
-    analyzer.checks.reach = .nothing
+    let (outer, given) = (exchange(&analyzer.checks.reach, with: .nothing), analyzer.checks.nextReach.take())
     guard let mode = analyzer.mysql else { return }
-    let isAssigned = mode.isSuperset(of: [.assigns, .strictComparisons])
-    if isAssigned { analyzer.mysql?.remove(.strictComparisons) }
-    guard mode.contains(.strict), case .select(let core) = statement.body, core.groupBy.isEmpty, core.having == nil,
-      core.distinct == .no, statement.offset == nil
-    else { return }
-    if core.from.isEmpty, core.condition == nil { analyzer.mysql = mode }
-    analyzer.checks.reach = isAssigned ? .everything : reach
-  }
-
-  /// Limits the checks of a select list to the operands and rows that MySQL computes.
-  func finish(_ query: inout Query, isLimited: Bool) {
-    guard analyzer.checks.hasChecks || analyzer.mysql?.contains(.assigns) == true, case .select(var select) = query.body
-    else { return }
-    for (place, target) in select.targets.enumerated() where target.hasCheck || select.from.isEmpty {
-      guard !query.orderBy.contains(where: { $0.expression.hasCheck }) else {
-        select.targets[place] = target.withoutChecks
-        continue
-      }
-      let guarded = SkippedOperands(analyzer: analyzer).guarded(target)
-      select.targets[place] =
-        isLimited ? guarded.mapSubqueryTargets(\.withoutChecks).withLateChecks(inAggregates: false) : guarded
+    var reach = given ?? (outer == .outsideQueries ? .functionArguments : outer)
+    if outer == .outsideQueries { analyzer.checks.mode = mode.contains(.assigns) ? mode : mode.subtracting(.warns) }
+    if mode.isSuperset(of: [.assigns, .strictComparisons]) {
+      analyzer.mysql?.remove(.strictComparisons)
+      reach = .returned
     }
-    query.orderBy = query.orderBy.map { $0.by($0.expression.withoutChecks) }
-    query.body = .select(select)
+    switch statement.body {
+    case .select(let core): if core.from.isEmpty, core.condition == nil { analyzer.mysql = mode }
+    // MariaDB fills the temporary table of a statement's own UNION before strict mode applies.
+    default: if reach == .returned || outer == .outsideQueries && !isStoring { reach = .functionArguments }
+    }
+    analyzer.checks.reach = reach
   }
 
+  /// IN, ANY, ALL and a condition's EXISTS get no checks: MySQL may turn them into joins, which read other rows.
   func subquery(_ subquery: Subquery, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    let isOutput = analyzer.clause == .select
     analyzer.checks.nextReach =
-      subquery.kind == .scalar && analyzer.clause == .select ? analyzer.checks.reach : .nothing
+      switch analyzer.checks.reach {
+      case _ where subquery.kind != .scalar && (subquery.kind != .exists || !isOutput): .nothing
+      case .outsideQueries: isStoring ? .everything : .nothing
+      case .returned: isOutput ? .everything : .functionArguments
+      case let reach: reach
+      }
     return try analyzer.subquery(subquery, scope)
+  }
+
+  /// The WHERE of UPDATE or DELETE. Only a strict UPDATE checks it.
+  func rowCondition(over from: [FromNode], _ analyze: () throws(SQLError) -> TypedExpression) throws(SQLError)
+    -> TypedExpression
+  {
+    guard let mode = analyzer.mysql, mode.contains(.strictComparisons) else { return try analyze() }
+    (analyzer.checks.reach, analyzer.checks.mode) = (.everything, mode.subtracting(.warns))
+    defer { analyzer.checks.reach = .outsideQueries }
+    let test = try analyze()
+    guard analyzer.checks.hasChecks, test.hasCheck else { return test }
+    return CheckedRows(analyzer: analyzer).filter(test.conjuncts, given: from.flatMap(\.innerConjuncts)) ?? test
+  }
+
+  /// A value of VALUES or SET.
+  func stored(_ value: TypedExpression) -> TypedExpression {
+    analyzer.checks.hasChecks && isStoring && value.hasCheck
+      ? SkippedOperands(analyzer: analyzer).guarded(value) : value
   }
 
   /// The arguments of a stored function are assigned to its parameters.
   func arguments(_ given: [Expression], _ scope: Scope) throws(SQLError) -> [TypedExpression] {
     let outer = analyzer.checks.reach
     defer { analyzer.checks.reach = outer }
-    if outer == .functionArguments { analyzer.checks.reach = .everything }
+    if outer == .functionArguments || outer == .returned { analyzer.checks.reach = .everything }
     return try expressions.all(given, scope)
   }
 
@@ -82,23 +120,26 @@ struct ExpressionConditions: AnalyzerPart {
     return try analyzer.inDialect(analyzer.mysql?.subtracting(.strictComparisons), body)
   }
 
-  /// A division by zero fails a strict assignment, and warns elsewhere in a stored program.
+  /// A division by zero fails a strict write or assignment, and warns elsewhere in a stored program.
   func divisor(_ value: TypedExpression) -> TypedExpression {
-    guard analyzer.mysql?.contains(.errorForDivisionByZero) == true, typing.hasExactFunctions,
-      isStrict || analyzer.isProgramExpression, value.literal.map({ MySQLValue($0, value.type).double() == 0 }) != false
+    guard isStoring || analyzer.checks.mode.contains(.errorForDivisionByZero) && isChecked, typing.hasExactFunctions,
+      value.literal.map({ MySQLValue($0, value.type).double() == 0 }) != false
     else { return value }
     return call("_divisor", [value], value.type)
   }
 
   func div(_ operands: [TypedExpression]) throws(SQLError) -> TypedExpression {
-    guard isStrict || analyzer.isProgramExpression else { return try typing.mysqlFunction("_div", operands) }
+    guard isChecked || isStoring else { return try typing.mysqlFunction("_div", operands) }
     return try typing.mysqlFunction(
       "_div", [operands[0], divisor(typing.converted(typing.unrounded(operands[1]), to: .numeric))])
   }
 
   /// In a program, a number can end in any white space, and an empty TEXT variable is the double 0.
   func tolerated(_ value: TypedExpression, as target: SQLType) -> TypedExpression {
-    guard isStrict || analyzer.mysql?.contains(.assigns) == true, value.literal == nil else { return value }
+    let isInWrite =
+      analyzer.mysql?.contains(.strictComparisons) == true && [.whereClause, .joinOn].contains(analyzer.clause)
+    guard isChecked && isInQuery && !isInWrite || analyzer.mysql?.contains(.assigns) == true, value.literal == nil
+    else { return value }
     var sql = "rtrim($1, char(9, 10, 11, 12, 13, 32))"
     if case .parameter = value, value.type.oid == SQLType.text.oid, target == .float8 || target == .bool {
       sql = "(CASE length($1) WHEN 0 THEN '0' ELSE \(sql) END)"
@@ -126,8 +167,8 @@ struct ExpressionConditions: AnalyzerPart {
 
   private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType) -> TypedExpression {
     analyzer.checks.hasChecks = true
-    let names = isStrict ? [check] : [Self.onlyWarning, check]
-    return typing.call(Self.check, names.map { .text($0) } + arguments, type, .mysqlCall)
+    let names = isStrict || isStoring ? [check] : [Self.onlyWarning, check]
+    return typing.call(Self.check, names.map { .text($0) } + arguments, type, isStoring ? .mysqlBrief : .mysqlCall)
   }
 }
 
@@ -140,31 +181,52 @@ extension TypedExpression {
   /// Whether it has a check of `ExpressionConditions`.
   var hasCheck: Bool { contains { $0.check != nil } }
 
-  var withoutChecks: TypedExpression {
-    guard let arguments = check?.arguments else { return mapChildren(\.withoutChecks) }
-    return arguments[arguments[0] == .text(ExpressionConditions.onlyWarning) ? 2 : 1].withoutChecks
+  private var isWarning: Bool { check?.arguments[0] == .text(ExpressionConditions.onlyWarning) }
+
+  var hasWarning: Bool { contains(\.isWarning) }
+
+  var withoutChecks: TypedExpression { withoutOwnChecks.withoutSubqueryChecks }
+
+  private var withoutOwnChecks: TypedExpression {
+    check?.arguments[isWarning ? 2 : 1].withoutOwnChecks ?? mapChildren(\.withoutOwnChecks)
   }
 
-  /// For an operand that may be skipped. Shards would run its subqueries in advance.
-  var withLateSubqueryChecks: TypedExpression { mapSubqueryTargets { $0.withLateChecks(inAggregates: true) } }
+  var withoutSubqueryChecks: TypedExpression { mapQueries { $0.mapAllExpressions(\.withoutChecks) } }
 
-  fileprivate func mapSubqueryTargets(_ map: (TypedExpression) -> TypedExpression) -> TypedExpression {
-    guard case .subquery(var subquery) = self, case .select(var select) = subquery.query.body else {
-      return mapChildren { $0.mapSubqueryTargets(map) }
-    }
-    select.targets = select.targets.map { map($0).mapSubqueryTargets(map) }
-    subquery.query.body = .select(select)
-    return .subquery(subquery)
+  /// For an operand that may be skipped. Shards would run its subqueries in advance.
+  var withLateSubqueryChecks: TypedExpression {
+    mapQueries { $0.mapAllExpressions { $0.withLateChecks(inAggregates: true).withLateSubqueryChecks } }
   }
 
   /// Moves the checks to the compute node, which alone knows the rows that pass LIMIT.
-  fileprivate func withLateChecks(inAggregates: Bool) -> TypedExpression {
+  func withLateChecks(inAggregates: Bool) -> TypedExpression {
     if case .aggregate = self, !inAggregates { return self }
-    let value = mapChildren { $0.withLateChecks(inAggregates: inAggregates) }
-    guard var call = value.check else { return value }
+    return mapChildren { $0.withLateChecks(inAggregates: inAggregates) }.late
+  }
+
+  /// Only the compute node can warn.
+  var withLocalWarnings: TypedExpression { (isWarning ? late : self).mapChildren(\.withLocalWarnings) }
+
+  private var late: TypedExpression {
+    guard var call = check else { return self }
     call.signature = FunctionSignature(
       kind: .function, name: ExpressionConditions.lateCheck, argumentTypes: call.argumentTypes, resultType: call.type,
       isStrict: false, volatility: .volatile, implementation: .sqlite("mysql_local"))
     return .call(call)
+  }
+}
+
+extension Query {
+  /// Like `mapExpressions`, and also in its WITH and in the operands of a set operation.
+  func mapAllExpressions(_ change: (TypedExpression) -> TypedExpression) -> Query {
+    var query = mapExpressions(change)
+    for (place, table) in commonTables.enumerated() {
+      query.commonTables[place].query = table.query.mapAllExpressions(change)
+    }
+    if case .setOperation(let operation, let isAll, let left, let right) = body {
+      query.body = .setOperation(
+        operation, isAll: isAll, left: left.mapAllExpressions(change), right: right.mapAllExpressions(change))
+    }
+    return query
   }
 }

@@ -54,7 +54,9 @@ struct MySQLAggregates: AnalyzerPart {
     case ("sum", 1), ("avg", 1):
       let sum = try total(aggregate("sum", Self.call("_number", a)))
       guard name == "avg" else { return sum }
-      let average = try typing.arithmetic("/", sum, aggregate("count", a[0]))
+      let count = try aggregate("count", a[0])
+      let average = try typing.withoutStrictComparisons { () throws(SQLError) in try typing.arithmetic("/", sum, count)
+      }
       // The results of windows pass through a table, which rounds them.
       return call.over == nil || average.kind == .double ? average : typing.retyped(average, average.type)
     case ("min", 1), ("max", 1), ("any_value", 1):

@@ -5,20 +5,14 @@ import SQLTypes
 /// MySQL skips operands, as in `b <> 0 AND a / b > 1`, where SQLite computes all of them. This puts those that may fail or have
 /// effects into a CASE.
 struct SkippedOperands: AnalyzerPart {
-  /// SQLite's parser limits the depth of expressions.
-  private static let maximumDepth = 6
   static let keptOperand = "kept operand"
-  private static let guardedOperand = "guarded operand"
 
-  private static let stoppingAtNull: Set<String> = [
+  private static let stoppingAtNull: Set<Substring> = [
     "=", "<>", "<", "<=", ">", ">=", "/", "%", "_quotient", "_remainder", "_div", "_&", "_|", "concat", "greatest",
-    "least", "log", "atan", "atan2", "replace", "date_format", "week", "timediff", "_add", "_add_time",
-    "_add_to_time", "_add_to_text",
-  ]
-  private static let stoppingAtLeadingNull: Set<String> = [
-    "concat_ws", "interval", "nullif", "_nullif", "json_extract", "_all_json_extract", "json_set", "json_insert",
-    "json_replace",
-    "json_array_append",
+    "least", "log", "atan", "atan2", "replace", "trim", "crc32", "crc32c", "date_format", "time_format",
+    "week", "yearweek", "timediff", "timestampdiff", "_add", "_add_time", "_add_to_time", "_add_to_text",
+    "json_extract", "json_remove", "json_contains", "json_contains_path", "json_keys", "json_length", "json_equals",
+    "json_overlaps",
   ]
 
   let analyzer: Analyzer
@@ -32,15 +26,17 @@ struct SkippedOperands: AnalyzerPart {
       return TypedExpression.caseWhen(own, otherwise: otherwise.map(guarded), type).withLateSubqueryChecks
     case .coalesce: return value.mapChildren(guarded).withLateSubqueryChecks
     case .inList(let tested, let items, let isNegated):
-      let all = guarded([tested] + items, if: \.hasCheck) {
-        let isOpen = TypedExpression.booleanTest(.inList($0[0], Array($0.dropFirst()), isNegated: false), .isNotTrue)
-        return [.isNull($0[0], isNegated: true)] + ($0.count > 1 ? [isOpen] : [])
+      let all = guarded([tested] + items, if: \.hasCheck) { known, place in
+        let earlier = known[..<place].compactMap { $0 }
+        guard place > 0 else { return [] }
+        let isFound = TypedExpression.inList(earlier[0], Array(earlier.dropFirst()), isNegated: false)
+        return [.isNull(earlier[0], isNegated: true)] + (place > 1 ? [.booleanTest(isFound, .isNotTrue)] : [])
       }
       return .inList(all[0], Array(all.dropFirst()), isNegated: isNegated)
     case .call(var call) where !call.isRoutine:
       guard let conditions = conditions(of: call) else { return value.mapChildren(guarded) }
-      // The function's name and collation come before its own arguments.
-      let start = call.signature.name == "_nullif" ? 2 : call.signature.implementation == .mysqlCall ? 1 : 0
+      // These take the function's name before its own arguments.
+      let start = [.mysqlCall, .mysqlBrief, .sqlite("mysql_rare")].contains(call.signature.implementation) ? 1 : 0
       call.arguments[start...] =
         guarded(Array(call.arguments[start...]), if: { $0.hasCheck || $0.hasEffect }, by: conditions)[...]
       return .call(call)
@@ -65,42 +61,65 @@ struct SkippedOperands: AnalyzerPart {
     if case .or(let items) = value { items.flatMap(disjuncts) } else { [value] }
   }
 
-  /// Given the earlier operands: what must hold for the next one to be computed.
-  private typealias Conditions = ([TypedExpression]) -> [TypedExpression]
+  /// What must hold for the operand at a place to be computed. The values of all earlier operands are known.
+  private typealias Conditions = (_ known: [TypedExpression?], _ place: Int) -> [TypedExpression]
 
   private func conditions(of call: TypedExpression.Call) -> Conditions? {
-    let (full, suffix) = (call.signature.name, MySQLFunction.revisedSuffix)
-    let name = full.hasSuffix(suffix) ? String(full.dropLast(suffix.count)) : full
-    if Self.stoppingAtNull.contains(name) || ["+", "-", "*"].contains(name) && call.type.base == .numeric {
-      return { $0.filter { $0.unwrapped.literal?.isNull != false }.map { .isNull($0, isNegated: true) } }
+    let full = call.signature.name.prefix { $0 != "@" }
+    let name = full.hasPrefix("_all_") ? full.dropFirst("_all_".count) : full
+    if let sql = ["elt": "($1 = $2)", "make_set": "($1 >> ($2 - 1) & 1 OR $1 + 0 > 9e18)"][name] {
+      return { known, place in
+        guard place > 0, let chosen = known[0] else { return [] }
+        return [typing.call("chooses", [chosen, .integer(place)], .bool, .inline(sql))]
+      }
     }
-    if Self.stoppingAtLeadingNull.contains(name) { return { [.isNull($0[0], isNegated: true)] } }
-    if name == "locate" { return { $0.count < 3 ? [] : $0.dropFirst().map { .isNull($0, isNegated: true) } } }
-    guard let sql = ["elt": "($1 = $2)", "make_set": "($1 >> ($2 - 1) & 1 OR $1 + 0 > 9e18)"][name] else { return nil }
-    return { [typing.call("chooses", [$0[0], .integer($0.count)], .bool, .inline(sql))] }
+    guard let skips = Self.skipping(name, call.type) else { return nil }
+    return { known, place in
+      known.indices.filter { skips($0, place) }.compactMap { known[$0] }
+        .filter { $0.unwrapped.literal?.isNull != false }.map { .isNull($0, isNegated: true) }
+    }
+  }
+
+  /// Whether NULL at one place makes MariaDB skip the operand at another. Places count the collations and types that the
+  /// signature of a `MySQLFunction` adds.
+  private static func skipping(_ name: Substring, _ type: SQLType) -> ((_ null: Int, _ place: Int) -> Bool)? {
+    if stoppingAtNull.contains(name) || ["+", "-", "*"].contains(name) && type.base == .numeric { return (<) }
+    switch name {
+    case "concat_ws", "interval", "nullif": return { $0 == 0 && $1 > 0 }
+    case "_nullif": return { $0 == 1 && $1 > 1 }
+    case "locate": return { $0 < 3 && $1 == 3 }
+    case "_regexp_replace", "updatexml": return { $0 == 1 && $1 == 3 }
+    case "_regexp", "_regexp_like", "_regexp_instr": return { $0 == 2 && $1 == 1 }
+    case "format": return { $0 == 3 && $1 == 0 }
+    case "export_set": return { $0 != $1 && $1 >= 3 && $0 != 3 }
+    case "json_search": return { [1, 3].contains($0) && $1 == 2 }
+    case "json_set", "json_insert", "json_replace", "json_array_append", "json_array_insert":
+      return { $0 < $1 && ($0 == 0 || !$0.isMultiple(of: 2)) }
+    case "_column_create", "_column_add": return { $0 < $1 && $0.isMultiple(of: 2) }
+    case "_column_get": return { $0 == 1 && $1 == 0 }
+    default: return nil
+    }
   }
 
   private func guarded(conditions: [TypedExpression], while test: BooleanTest) -> [TypedExpression] {
-    guarded(conditions, if: { $0.hasCheck || $0.hasEffect || $0.mayFail }) { $0.map { .booleanTest($0, test) } }
+    guarded(conditions, if: { $0.hasCheck || $0.hasEffect || $0.mayFail }) { known, place in
+      known[..<place].compactMap { $0 }.map { .booleanTest($0, test) }
+    }
   }
 
   private func guarded(_ given: [TypedExpression], if matters: (TypedExpression) -> Bool, by conditions: Conditions)
     -> [TypedExpression]
   {
     var operands = given.map(guarded)
-    guard let last = given.dropFirst().lastIndex(where: matters) else { return operands }
-    guard operands.allSatisfy({ depth($0) < Self.maximumDepth }) else {
-      return [operands[0]] + operands.dropFirst().map(\.withoutChecks)
-    }
-    var earlier: [TypedExpression] = []
+    guard let last = given.lastIndex(where: matters) else { return operands }
+    var known = given.map { $0.canBeRepeated ? $0.withoutChecks : nil }
     for place in 0...last {
-      if place > 0, matters(given[place]), let condition = TypedExpression.all(conditions(earlier)) {
+      if matters(given[place]), let condition = TypedExpression.all(conditions(known, place)) {
         operands[place] = typing.call(
-          Self.guardedOperand, [condition, operands[place].withLateSubqueryChecks], given[place].type,
+          "guarded operand", [condition, operands[place].withLateSubqueryChecks], given[place].type,
           .inline("CASE WHEN $1 THEN $2 END"))
       }
-      guard place < last else { break }
-      earlier.append(given[place].canBeRepeated ? given[place].withoutChecks : keep(&operands[place]))
+      if place < last, known[place] == nil { known[place] = keep(&operands[place]) }
     }
     return operands
   }
@@ -118,15 +137,22 @@ struct SkippedOperands: AnalyzerPart {
     operand = call("pg_keep($1, $2)", [.integer(place), operand])
     return call("pg_kept($1)", [.integer(place)])
   }
-
-  private func depth(_ value: TypedExpression) -> Int {
-    let inner = value.children.map(depth).max() ?? 0
-    guard case .call(let call) = value else { return inner }
-    return [Self.keptOperand, Self.guardedOperand].contains(call.signature.name) ? inner + 1 : inner
-  }
 }
 
 extension TypedExpression {
+  /// Like `isVolatile`, without the checks and kept operands, which are volatile only to stay in their place.
+  var hasVolatileResult: Bool {
+    contains { part in
+      switch part {
+      case .call(let call)
+      where [SkippedOperands.keptOperand, ExpressionConditions.lateCheck].contains(call.signature.name):
+        false
+      case .subquery(let subquery): subquery.isVolatile && !part.hasCheck
+      default: part.volatileSite != nil
+      }
+    }
+  }
+
   fileprivate var hasEffect: Bool { isVolatile || callsRoutine }
 
   fileprivate var mayFail: Bool {
@@ -137,8 +163,8 @@ extension TypedExpression {
   }
 
   /// Whether a copy without checks and guards is harmless.
-  fileprivate var canBeRepeated: Bool {
-    !hasEffect
+  var canBeRepeated: Bool {
+    !withoutChecks.hasEffect
       && !contains {
         switch $0 {
         case .subquery: true

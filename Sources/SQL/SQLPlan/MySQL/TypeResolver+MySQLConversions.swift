@@ -63,7 +63,7 @@ extension TypeResolver {
   func numericText(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
     let conditions = ExpressionConditions(analyzer: analyzer)
     let isWrite = mysql?.intersection([.strictComparisons, .assigns]) == .strictComparisons
-    guard isWrite || conditions.isStrict || analyzer.isProgramExpression, value.kind == .text, value.type != .json,
+    guard isWrite || conditions.isChecked, value.kind == .text, value.type != .json,
       hasExactFunctions, try labelNumber(value) == nil
     else { return value }
     let kind = target.base == .int8 ? "INTEGER" : target == .float8 ? "DOUBLE" : "DECIMAL"

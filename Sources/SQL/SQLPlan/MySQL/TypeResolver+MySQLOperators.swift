@@ -99,10 +99,9 @@ extension TypeResolver {
   /// - Parameter givesNull: the division itself returns NULL.
   private func divisor(_ value: TypedExpression, givesNull: Bool) throws(SQLError) -> TypedExpression {
     if let literal = value.literal, MySQLValue(literal, value.type).double() != 0 { return value }
-    guard mysql?.isSuperset(of: [.strict, .errorForDivisionByZero]) == true,
-      analyzer.clause == .values || analyzer.clause == .updateSource
+    guard ExpressionConditions(analyzer: analyzer).isStoring
     else { return try givesNull ? value : nullIf(unrounded(value), converted(.integer(0), to: value.type)) }
-    if hasExactFunctions { return call("_divisor", [.text("_divisor"), value], value.type, .mysqlBrief) }
+    if hasExactFunctions { return value }
     return call(
       "divisor", [value], value.type, .inline("(CASE WHEN NOT $1 THEN pg_raise('22012', 'Division by 0') ELSE $1 END)"))
   }

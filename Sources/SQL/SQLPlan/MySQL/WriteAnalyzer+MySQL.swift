@@ -17,6 +17,7 @@ extension WriteAnalyzer {
         ? copied(coerced, index, table, nil) : withinDeclared(coerced, index, table)
     }
     let seen = MySQLTable(table, planner.image)
+    let value = ExpressionConditions(analyzer: analyzer).stored(value)
     guard column.isNotNull, column.sequenceID == nil else { return try fitted(value, to: index, of: seen, mode) }
     return try fitted(value, toNotNull: index, of: seen, mode)
   }
@@ -152,7 +153,7 @@ extension WriteAnalyzer {
       return
     }
     let changes = values.sorted { $0.key < $1.key }.map { index, value in
-      value.isVolatile
+      value.hasVolatileResult
         ? .constant(.boolean(true), .bool)
         : typing.call(
           "differs", [value, column(index, of: relation)], .bool, .inline("(($1 COLLATE BINARY) IS NOT $2)"))
@@ -168,10 +169,11 @@ extension WriteAnalyzer {
 
   /// A call of a `MySQLFunction` on values and parameters, which needs no SQLite.
   func directCall(_ value: TypedExpression) -> PlanParameter? {
-    guard case .call(let call) = value.unwrapped, [.mysqlCall, .mysqlBrief].contains(call.signature.implementation)
+    guard case .call(let call) = value.unwrapped, [.mysqlCall, .mysqlBrief].contains(call.signature.implementation),
+      let name = call.arguments.first?.literal?.textValue
     else { return nil }
     let arguments = call.arguments.dropFirst().compactMap { $0.planParameter ?? directCall($0) }
-    return arguments.count == call.arguments.count - 1 ? .mysqlCall(call.signature.name, arguments) : nil
+    return arguments.count == call.arguments.count - 1 ? .mysqlCall(name, arguments) : nil
   }
 }
 

@@ -29,8 +29,9 @@ extension SQLWriter {
     }
     replacements = outer
     let result: SQLText = "SELECT \(columns.joined(separator: ", ")) FROM (\(text) LIMIT -1) AS \(source)"
-    // Rows skipped by OFFSET also advance the sequence.
-    guard query.offset != nil else { return result + (try limits(query)) }
+    // Rows skipped by OFFSET also advance the sequence, but are not checked.
+    let onlyChecks = select.targets.contains(where: \.hasCheck) && !select.targets.contains(where: \.hasVolatileResult)
+    guard query.offset != nil, !onlyChecks else { return result + (try limits(query)) }
     return "SELECT \(outputList(query.columns)) FROM (\(result) LIMIT -1)" + (try limits(query))
   }
 }

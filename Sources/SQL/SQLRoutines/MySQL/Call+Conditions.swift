@@ -1,3 +1,4 @@
+import MySQLParser
 import MySQLValues
 import SQLTree
 
@@ -60,14 +61,7 @@ extension Call {
     }
   }
 
-  var handlesValueWarnings: Bool {
-    mysql.handlers.joined().contains { !Self.valueConditions.isDisjoint(with: $0.conditions) }
-  }
-
-  /// Those that match a warning about a value.
-  private static let valueConditions = Set<Program.Condition>(
-    [.warning] + [1264, 1265, 1292, 1365, 1366].map { .number($0) }
-      + ["01000", "22003", "22007", "22012"].map { .state($0) })
+  var handlesValueWarnings: Bool { mysql.handlers.joined().contains(where: \.takesValueWarnings) }
 
   private func canHandle(_ error: SQLError) -> Bool {
     error.isCatchableWithinStatement || mysql.isTopLevel && !error.sqlState.rawValue.hasPrefix("57")
