@@ -74,7 +74,8 @@ extension MySQLBackend {
   private func cacheText(_ text: MySQLText) -> String { "\0\(variables.mode.rawValue) \(text.template)" }
 
   private func mayShare(_ text: MySQLText) -> Bool {
-    variables.selectLimit == nil && (!variables.convertsLiterals || text.text.utf8.allSatisfy { $0 < 0x80 })
+    guard variables.selectLimit == nil else { return false }
+    return !variables.convertsLiterals || ([text.template] + text.values.compactMap(\.value.textValue)).allSatisfy { $0.utf8.allSatisfy { $0 < 0x80 } }
   }
 
   /// The statement with a plan that is there already.

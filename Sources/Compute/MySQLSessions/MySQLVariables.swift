@@ -177,7 +177,8 @@ package struct MySQLVariables: Sendable {
         throw SQLError(mysql: 1298, "Unknown or incorrect time zone: '\(text)'")
       }
     case "character_set_client":
-      clientEncoding = ClientEncoding(try .of(characterSet: text))
+      let collation = try MySQLCollation.of(characterSet: text)
+      (clientEncoding, value) = (ClientEncoding(collation), .text(collation.characterSet))
       mode = clientEncoding.isConverted ? mode.union(.latin1Client) : mode.subtracting(.latin1Client)
     case "collation_connection", "character_set_connection":
       // Dumps name the collation of each view and program, even one that Kunlog lacks.
@@ -185,6 +186,7 @@ package struct MySQLVariables: Sendable {
       guard let collation else { break }
       values["@@collation_connection"] = .text(collation.name)
       values["@@character_set_connection"] = .text(collation.characterSet)
+      value = values["@@" + name] ?? value
     case "collation_server", "character_set_server":
       let collation: MySQLCollation = try name == "collation_server" ? .named(text) : .of(characterSet: text)
       values["@@collation_server"] = .text(collation.name)

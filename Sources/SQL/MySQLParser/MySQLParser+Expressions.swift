@@ -205,12 +205,17 @@ extension MySQLParser {
 
   /// A string in `character_set_connection`. Definitions keep their texts in UTF-8.
   private func literal(_ text: String) -> Expression {
-    guard let session, text.utf8.contains(where: { $0 >= 0x80 }) else { return .string(text) }
-    let repertoire = Repertoire(characterSet: session("@@character_set_connection")?.text())
-    let isConverted = repertoire != Repertoire(characterSet: session("@@character_set_client")?.text())
-    let text = isConverted ? repertoire.replacingMissing(in: text) ?? text : text
-    return (isConverted ? repertoire == .latin1 : mode.contains(.latin1Client))
-      ? Expression(.latin1(text)) : .string(text)
+    converted(text) ?? (mode.contains(.latin1Client) && session != nil ? Expression(.latin1(text)) : .string(text))
+  }
+
+  /// nil if a client's text is the same in `character_set_connection`.
+  private func converted(_ text: String) -> Expression? {
+    guard let session, text.utf8.contains(where: { $0 >= 0x80 }),
+      case let names = ["connection", "client"].map({ session("@@character_set_" + $0)?.text() }), !names.contains("binary"),
+      case let repertoire = Repertoire(characterSet: names[0]), repertoire != Repertoire(characterSet: names[1])
+    else { return nil }
+    let text = repertoire.replacingMissing(in: text) ?? text
+    return repertoire == .latin1 ? Expression(.latin1(text)) : .string(text)
   }
 
   /// A string that names its character set, as in `_utf8mb4'a'`, has the default collation of that.
@@ -288,6 +293,11 @@ extension MySQLParser {
     guard parsed.parameterCount < arguments?.count ?? 65_535 else { throw unexpected() }
     try expect("?")
     parsed.parameterCount += 1
+    if let value = arguments?[parsed.parameterCount - 1], value.type == .unknown || value.type == .latin1Literal,
+      let text = value.value.textValue, let converted = converted(text)
+    {
+      return converted
+    }
     return arguments.map { Expression(keepingSign: $0[parsed.parameterCount - 1]) }
       ?? .parameter(parsed.parameterCount, location: -1)
   }

@@ -64,6 +64,25 @@ struct Literals: AnalyzerPart {
     return type
   }
 
+  /// Under `SET NAMES binary`, the literals of a function that counts characters or changes their case are bytes.
+  func arguments(_ values: [TypedExpression], of function: String) -> [TypedExpression] {
+    guard let changesCase = Self.characterFunctions[function], connection == .binary, mixed.isRevised else { return values }
+    let texts = values.filter { $0.kind == .text }
+    guard texts.allSatisfy({ $0.literal != nil && $0.type.collation ?? .binary == .binary }),
+      CharacterSetCalls(analyzer: analyzer).connection == .binary,
+      changesCase || texts.contains(where: { $0.literal?.textValue?.utf8.contains { $0 >= 0x80 } == true })
+    else { return values }
+    return values.map { value in
+      guard value.kind == .text, let text = value.literal?.textValue else { return value }
+      return .constant(.blob(Array(text.utf8)), .binaryLiteral)
+    }
+  }
+
+  /// With whether each changes the case.
+  private static let characterFunctions = [
+    "lower": true, "lcase": true, "upper": true, "ucase": true, "char_length": false, "character_length": false, "left": false, "right": false, "substr": false, "substring": false, "mid": false, "reverse": false, "lpad": false, "rpad": false, "locate": false, "instr": false, "insert": false, "ord": false, "like": false,
+  ]
+
   /// The operands that decide the collation of a result.
   func deciding(_ operands: [TypedExpression]) -> [TypedExpression] {
     guard mysql != nil, operands.contains(where: { $0.type.collation != operands[0].type.collation }) else {

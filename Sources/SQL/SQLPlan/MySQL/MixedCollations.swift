@@ -13,7 +13,7 @@ struct MixedCollations: AnalyzerPart {
   /// Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
   func collation(_ values: [TypedExpression], isCompared: Bool) throws(SQLError) -> TextCollation? {
     let texts = values.filter { $0.kind == .text }
-    let strong = strongest(texts)
+    let strong = widest(strongest(texts))
     let found =
       try strong.isEmpty ? literals.collations(of: texts, isCompared: isCompared) : typing.collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
@@ -45,6 +45,21 @@ struct MixedCollations: AnalyzerPart {
       text.hasImplicitCollation && strong.allSatisfy { !$0.hasExplicitCollation && text.type.outranks($0.type) }
     }
     return winners.isEmpty ? strong : winners
+  }
+
+  /// A column of `ascii` or `utf8mb3` is converted to the wider character set of another, and loses its collation.
+  private func widest(_ texts: [TypedExpression]) -> [TypedExpression] {
+    guard texts.contains(where: { $0.type.folding?.former != texts[0].type.folding?.former }), isRevised else { return texts }
+    let widths = texts.map { width(of: $0) }
+    guard !widths.contains(nil), let widest = widths.compactMap(\.self).max() else { return texts }
+    return zip(texts, widths).filter { $1 == widest }.map(\.0)
+  }
+
+  /// The bytes of a character in the widest of the columns that give the text its collation; nil if that is not known.
+  private func width(of text: TypedExpression) -> Int? {
+    guard text.type.isFolded, !text.hasExplicitCollation, !text.hasImplicitCollation else { return nil }
+    guard case .column = text else { return text.children.compactMap(width).max() }
+    return typing.declaredType(of: text)?.collation?.bytesPerCharacter
   }
 
   /// Whether a text gets a collation other than the default from a program's variable or a stored function.
@@ -96,6 +111,9 @@ struct MixedCollations: AnalyzerPart {
       guard let type = a[1].literal?.textValue.flatMap(MySQLType.init(encoded:)).map(target), type.cast != nil,
         let collation = type.collation
       else { return nil }
+      if collation == .binary {
+        return try typing.mysqlCast(a[0], to: MySQLType(type.length == nil ? .longblob : .binary, length: type.length))
+      }
       let characterSet = collation.isDefault ? nil : try MySQLCollation.of(characterSet: collation.characterSet)
       let value = try CharacterSetCalls(analyzer: analyzer).recoded(a[0], to: characterSet)
       return implicit(try typing.mysqlCast(value, to: type), collation.order)

@@ -1,0 +1,141 @@
+CREATE TABLE word (id int PRIMARY KEY, plain varchar(9), exact varchar(9) COLLATE utf8mb4_bin, west varchar(9) CHARSET latin1, doc json, quoted varchar(9));
+--> OK
+INSERT INTO word VALUES (1, 'ab', 'ab', 'a', '"ab"', '"ab"'), (2, 'AB', 'AB', 'ä', '"AB"', '"AB"'), (3, 'Ab', 'ab', 'A', '"ab "', '"Ab"');
+--> OK, 3 affected
+-- JSON_UNQUOTE and JSON_QUOTE give utf8mb4_bin, which gives way like the collation of a literal.
+SELECT json_unquote('"a"') = 'A' a, json_unquote('"a "') = 'a' b, json_quote('a') = '"A"' c, collation(json_unquote('1')) d;
+--> [a int | b int | c int | d text]
+--> 0 | 1 | 0 | utf8mb4_bin
+SELECT id, json_unquote(quoted) = 'ab' a, json_unquote(doc) = 'ab' b, json_unquote(quoted) LIKE 'a%' c, json_unquote(doc) IN ('ab', 'x') d FROM word;
+--> [id int | a int | b int | c int | d int]
+--> 1 | 1 | 1 | 1 | 1
+--> 2 | 0 | 0 | 0 | 0
+--> 3 | 0 | 1 | 0 | 1
+SELECT id, json_unquote(doc) = upper(plain) a, concat('x', json_unquote(quoted)) = 'xab' b, if(id > 5, 'x', json_unquote(quoted)) = 'ab' c FROM word;
+--> [id int | a int | b int | c int]
+--> 1 | 1 | 1 | 1
+--> 2 | 1 | 0 | 0
+--> 3 | 1 | 0 | 0
+SELECT count(DISTINCT json_unquote(quoted)) a, count(DISTINCT json_unquote(doc)) b, min(json_unquote(quoted)) c FROM word;
+--> [a int | b int | c text]
+--> 3 | 2 | AB
+SELECT id, json_unquote(doc) = CAST('AB' AS char) a, coalesce(json_unquote(doc), plain) = 'AB' b FROM word;
+--> [id int | a int | b int]
+--> 1 | 1 | 1
+--> 2 | 1 | 1
+--> 3 | 1 | 1
+SELECT id FROM (SELECT id, plain, json_unquote(doc) AS inside FROM word) d WHERE inside = plain;
+--> [id int]
+--> 1
+--> 2
+--> 3
+-- The collation of a cast or a variable counts like that of a column.
+SELECT id, CAST(exact AS char) = 'ab' a, CAST(exact AS char) = upper(exact) b, west = CAST('a' AS char) c FROM word;
+--> [id int | a int | b int | c int]
+--> 1 | 1 | 0 | 1
+--> 2 | 1 | 1 | 1
+--> 3 | 1 | 0 | 1
+SELECT CONVERT('ä' USING latin1) = 'a' a, CAST('a' AS char BINARY) = 'A' b, hex(concat(CONVERT('ä' USING latin1), 'ö')) c;
+--> [a int | b int | c text]
+--> 0 | 0 | E4F6
+SET @plain = 'ab', @letter = 'a', @exact = (SELECT exact FROM word WHERE id = 1);
+--> OK
+SELECT @exact = 'AB' a, @exact = upper(@plain) b, concat(@exact, 'c') = 'ABC' c, collation(@exact) d;
+--> [a int | b int | c int | d text]
+--> 0 | 0 | 0 | utf8mb4_bin
+SELECT id, plain = @exact a, json_unquote(doc) = @plain b, plain LIKE concat(@exact, '%') c, west = @letter d, west LIKE @letter e FROM word;
+--> [id int | a int | b int | c int | d int | e int]
+--> 1 | 1 | 1 | 1 | 1 | 1
+--> 2 | 0 | 1 | 0 | 1 | 1
+--> 3 | 0 | 1 | 0 | 1 | 1
+SELECT @found := exact AS a, @found = 'AB' b FROM word WHERE id = 1;
+--> [a text | b int]
+--> ab | 0
+SELECT @found = 'AB' a;
+--> [a int]
+--> 0
+CREATE FUNCTION is_found() RETURNS int RETURN @found = 'AB';
+--> OK
+SELECT is_found() a;
+--> [a int]
+--> 0
+SET @found = 'ab';
+--> OK
+SELECT is_found() a;
+--> [a int]
+--> 1
+SET collation_connection = utf8mb4_bin;
+--> OK
+SELECT id, CAST(plain AS char) = 'ab' a, CONVERT(plain, char(2)) = 'ab' b, CONVERT(exact USING utf8mb4) = 'ab' c, plain = CAST('ab' AS char) d FROM word;
+--> [id int | a int | b int | c int | d int]
+--> 1 | 1 | 1 | 1 | 1
+--> 2 | 0 | 0 | 1 | 0
+--> 3 | 0 | 0 | 1 | 0
+SELECT CONVERT('a' USING utf8mb4) = 'A' a, CAST('a' AS char CHARSET utf8mb4) = 'A' b, @plain = 'AB' c, _utf8mb4'a' = _utf8mb4'A' d, _utf8mb4'a' = 'A' e;
+--> [a int | b int | c int | d int | e int]
+--> 1 | 1 | 1 | 1 | 0
+SELECT CAST(plain AS char) a, count(*) n FROM word GROUP BY a ORDER BY a;
+--> [a text | n int]
+--> AB | 1
+--> Ab | 1
+--> ab | 1
+CREATE VIEW spelled AS SELECT id, CAST(plain AS char) AS plain FROM word;
+--> OK
+SET @exact = 'ab';
+--> OK
+SET collation_connection = utf8mb4_unicode_ci;
+--> OK
+SELECT id, plain = 'ab' a, @exact = 'AB' b FROM spelled;
+--> [id int | a int | b int]
+--> 1 | 1 | 0
+--> 2 | 0 | 0
+--> 3 | 0 | 0
+SELECT CAST(concat(exact, 'ß') AS char) = 'ABss' a, collation(CAST(plain AS char)) b, _utf8mb4'ß' = _utf8mb4'ss' c FROM word WHERE id = 1;
+--> [a int | b text | c int]
+--> 1 | utf8mb4_unicode_ci | 0
+SET collation_connection = latin1_swedish_ci;
+--> OK
+SELECT hex('ä') a, length(concat('ä', 'b')) b, hex(_utf8mb4'ä') c, collation(concat('a', 1)) d, hex(concat(@plain, 'ä')) e;
+--> [a text | b int | c text | d text | e text]
+--> E4 | 2 | C3A4 | latin1_swedish_ci | 6162C3A4
+SELECT 'ä' a UNION SELECT 'a' UNION SELECT 'z' ORDER BY a;
+--> [a text]
+--> a
+--> z
+--> ä
+SELECT hex(CAST(concat(plain, _utf8mb4'äя') AS char)) a, hex(concat(plain, 'ä')) b FROM word WHERE id = 1;
+--> [a text | b text]
+--> 6162E43F | 6162C3A4
+SELECT id FROM word WHERE length('ä') = id;
+--> [id int]
+--> 1
+SELECT 'я' a;
+--> [a text]
+--> ?
+SET collation_connection = utf8mb4_general_ci;
+--> OK
+-- A group shows the spelling of its first row, also beside MIN and MAX.
+SELECT plain, max(id) a FROM word GROUP BY plain;
+--> [plain text | a int]
+--> ab | 3
+SELECT plain, min(-id) a, max(exact) b FROM word GROUP BY plain ORDER BY max(id);
+--> [plain text | a int | b text]
+--> ab | -3 | ab
+SELECT plain, max(id) a FROM word WHERE plain = 'ab';
+--> [plain text | a int]
+--> ab | 3
+SET NAMES binary;
+--> OK
+SELECT hex(upper('a')) = '61' a, char_length('ä') b, 'ä' LIKE '_' c, char_length(CAST('ä' AS char)) d;
+--> [a int | b int | c int | d int]
+--> 1 | 2 | 0 | 2
+SET NAMES utf8mb4;
+--> OK
+-- The wider character set wins, also over _bin.
+CREATE TABLE code (id int PRIMARY KEY, small varchar(5) COLLATE ascii_bin, basic varchar(5) COLLATE utf8mb3_bin, plain varchar(5));
+--> OK
+INSERT INTO code VALUES (1, 'a', 'a', 'A');
+--> OK, 1 affected
+SELECT small = plain a, basic = plain b, lower(basic) = plain c, basic = 'A' d, md5(basic) = upper(md5('a')) e FROM code;
+--> [a int | b int | c int | d int | e int]
+--> 1 | 1 | 1 | 0 | 1
