@@ -75,7 +75,8 @@ extension MySQLBackend {
 
   private func mayShare(_ text: MySQLText) -> Bool {
     guard variables.selectLimit == nil else { return false }
-    return !variables.convertsLiterals || ([text.template] + text.values.compactMap(\.value.textValue)).allSatisfy { $0.utf8.allSatisfy { $0 < 0x80 } }
+    return !variables.convertsLiterals
+      || ([text.template] + text.values.compactMap(\.value.textValue)).allSatisfy { $0.utf8.allSatisfy { $0 < 0x80 } }
   }
 
   /// The statement with a plan that is there already.

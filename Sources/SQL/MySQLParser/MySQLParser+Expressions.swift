@@ -211,7 +211,8 @@ extension MySQLParser {
   /// nil if a client's text is the same in `character_set_connection`.
   private func converted(_ text: String) -> Expression? {
     guard let session, text.utf8.contains(where: { $0 >= 0x80 }),
-      case let names = ["connection", "client"].map({ session("@@character_set_" + $0)?.text() }), !names.contains("binary"),
+      case let names = ["connection", "client"].map({ session("@@character_set_" + $0)?.text() }),
+      !names.contains("binary"),
       case let repertoire = Repertoire(characterSet: names[0]), repertoire != Repertoire(characterSet: names[1])
     else { return nil }
     let text = repertoire.replacingMissing(in: text) ?? text

@@ -66,7 +66,9 @@ struct Literals: AnalyzerPart {
 
   /// Under `SET NAMES binary`, the literals of a function that counts characters or changes their case are bytes.
   func arguments(_ values: [TypedExpression], of function: String) -> [TypedExpression] {
-    guard let changesCase = Self.characterFunctions[function], connection == .binary, mixed.isRevised else { return values }
+    guard let changesCase = Self.characterFunctions[function], connection == .binary, mixed.isRevised else {
+      return values
+    }
     let texts = values.filter { $0.kind == .text }
     guard texts.allSatisfy({ $0.literal != nil && $0.type.collation ?? .binary == .binary }),
       CharacterSetCalls(analyzer: analyzer).connection == .binary,
@@ -80,7 +82,9 @@ struct Literals: AnalyzerPart {
 
   /// With whether each changes the case.
   private static let characterFunctions = [
-    "lower": true, "lcase": true, "upper": true, "ucase": true, "char_length": false, "character_length": false, "left": false, "right": false, "substr": false, "substring": false, "mid": false, "reverse": false, "lpad": false, "rpad": false, "locate": false, "instr": false, "insert": false, "ord": false, "like": false,
+    "lower": true, "lcase": true, "upper": true, "ucase": true, "char_length": false, "character_length": false,
+    "left": false, "right": false, "substr": false, "substring": false, "mid": false, "reverse": false, "lpad": false,
+    "rpad": false, "locate": false, "instr": false, "insert": false, "ord": false, "like": false,
   ]
 
   /// The operands that decide the collation of a result.

@@ -49,7 +49,9 @@ struct MixedCollations: AnalyzerPart {
 
   /// A column of `ascii` or `utf8mb3` is converted to the wider character set of another, and loses its collation.
   private func widest(_ texts: [TypedExpression]) -> [TypedExpression] {
-    guard texts.contains(where: { $0.type.folding?.former != texts[0].type.folding?.former }), isRevised else { return texts }
+    guard texts.contains(where: { $0.type.folding?.former != texts[0].type.folding?.former }), isRevised else {
+      return texts
+    }
     let widths = texts.map { width(of: $0) }
     guard !widths.contains(nil), let widest = widths.compactMap(\.self).max() else { return texts }
     return zip(texts, widths).filter { $1 == widest }.map(\.0)
