@@ -87,7 +87,6 @@ package final class MySQLBackend {
     session.state.valueWarnings = ValueWarnings()
     let initial: KeyValuePairs<String, MySQLValue> = [
       "connection_id()": .integer(session.state.info.processID), "current_user()": .text(user + "@%"),
-      "@@collation_connection": .text(collation.name),
       "@@max_connections": .integer(listener.configuration.maximumSessions),
       "@@require_secure_transport": MySQLValue(.boolean(listener.configuration.requiresTLS), .bool),
       "@@port": .integer(logins.port),
@@ -98,6 +97,10 @@ package final class MySQLBackend {
     }
     for name in ["client", "connection", "results"] {
       try variables.set("character_set_\(name)", to: .text(collation.characterSet), .standard)
+    }
+    // MySQL 8's clients ask for a `0900` collation by default, which MariaDB ignores.
+    if !collation.name.contains("_0900_") {
+      try variables.set("collation_connection", to: .text(collation.name), .standard)
     }
     try applyVariables()
   }

@@ -150,7 +150,7 @@ extension MySQLParser {
   private mutating func view(orReplace: Bool, isNew: Bool) throws(SQLError) -> CreateViewStatement {
     let (name, columns) = (try relation(isNew: isNew), key == "(" ? try enclosed { try $0.newName() } : [])
     try expect("as")
-    session = nil
+    (session, isInView) = (nil, true)
     let (start, query) = (place, try query())
     let keys = Set(tokens[start..<place].map(\.key))
     let listsJoin = keys.contains("*") && !keys.isDisjoint(with: ["using", "natural"])

@@ -221,7 +221,8 @@ extension MySQLParser {
 
   /// A string that names its character set, as in `_utf8mb4'a'`, has the default collation of that.
   private func introduced(_ text: Expression, in collation: MySQLCollation) -> Expression {
-    session == nil && programScope == nil ? text : .call("_introduced", text, .integer(Int(collation.order.oid)))
+    session == nil && programScope == nil && !isInView
+      ? text : .call("_introduced", text, .integer(Int(collation.order.oid)))
   }
 
   /// `{d '2020-01-02'}`, `{t …}` and `{ts …}` are literals. Any other word, as in `{fn ucase(s)}`, is ignored.

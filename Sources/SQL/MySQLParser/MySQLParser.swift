@@ -17,6 +17,7 @@ package struct MySQLParser {
   var place = 0
   var mode: MySQLMode
   var session: Session?
+  var isInView = false
   var arguments: [MySQLValue]?
   /// For each `?`, the variable that receives it as an OUT parameter: `@name`, or `clientReceiver`.
   var receivers: [String?] = []
@@ -65,7 +66,7 @@ package struct MySQLParser {
     session: Session? = nil
   ) throws(SQLError) -> ParsedMySQL {
     var parser = try MySQLParser(text, mode: mode, arguments: arguments, session: session)
-    parser.locals = locals
+    (parser.locals, parser.isInView) = (locals, isView(text))
     parser.parsed.statement = try parser.statement()
     try parser.expectEnd()
     return parser.parsed

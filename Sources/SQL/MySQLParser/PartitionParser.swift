@@ -79,9 +79,9 @@ enum PartitionParser {
     if parser.take("values", "less", "than") {
       partition.values =
         parser.take("maxvalue")
-        ? [nil] : try parser.enclosed { $0.take("maxvalue") ? nil : try $0.expression().withoutIntroducer }
+        ? [nil] : try parser.enclosed { $0.take("maxvalue") ? nil : try $0.expression() }
     } else if parser.take("values", "in"), !parser.take("(", "default", ")") {
-      partition.values = try parser.enclosed { try $0.expression().withoutIntroducer }
+      partition.values = try parser.enclosed { try $0.expression() }
     }
     parser.take("default")
     while let changes = try parser.tableOption() {

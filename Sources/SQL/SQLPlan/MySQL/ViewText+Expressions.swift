@@ -123,6 +123,7 @@ extension ViewText {
     let (name, a) = (call.name[0], call.arguments)
     switch (name, a.count) {
     case (_, 2) where Self.operators[name] != nil: return try infix(a[0], name, a[1])
+    case ("_introduced", 2): return (try text(a[0]), .operand)
     case ("_~", 1): return (try "~" + text(a[0], .prefix), .prefix)
     case ("like", 2...3): return try like(a, keyword: name)
     case ("_cast", 2): return try call.castType.map { ("cast(\(try text(a[0])) as \(castName($0)))", .operand) }
