@@ -78,8 +78,7 @@ enum PartitionParser {
     var partition = MySQLDefinition.Partition(name: try parser.name(of: .partition, isNew: true))
     if parser.take("values", "less", "than") {
       partition.values =
-        parser.take("maxvalue")
-        ? [nil] : try parser.enclosed { $0.take("maxvalue") ? nil : try $0.expression() }
+        parser.take("maxvalue") ? [nil] : try parser.enclosed { $0.take("maxvalue") ? nil : try $0.expression() }
     } else if parser.take("values", "in"), !parser.take("(", "default", ")") {
       partition.values = try parser.enclosed { try $0.expression() }
     }

@@ -30,7 +30,8 @@ struct Latin1Bytes: AnalyzerPart {
       default: false
       }
     }
-    return hasUnicode && !value.hasExplicitCollation ? value : typing.retyped(value, .latin1Literal)
+    return hasUnicode && !value.hasExplicitCollation && !(value.hasImplicitCollation && mixed.isRevised)
+      ? value : typing.retyped(value, .latin1Literal)
   }
 
   /// Bytes as a text of this type; nil for other values, and unless the type is in latin1.

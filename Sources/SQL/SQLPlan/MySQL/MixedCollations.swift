@@ -44,7 +44,32 @@ struct MixedCollations: AnalyzerPart {
     let winners = texts.filter { text in
       text.hasImplicitCollation && strong.allSatisfy { !$0.hasExplicitCollation && text.type.outranks($0.type) }
     }
+    for text in texts where winners.isEmpty && text.hasImplicitCollation { warnIfWider(text, than: strong) }
     return winners.isEmpty ? strong : winners
+  }
+
+  /// The type of a cast or variable does not tell `utf8mb4` from narrower character sets. Most have that of the connection.
+  private func warnIfWider(_ text: TypedExpression, than columns: [TypedExpression]) {
+    guard let own = text.type.folding, !own.isLatin1, let column = columns.first,
+      column.type.folding?.former != own.former,
+      let width = width(of: column), width < CharacterSetCalls(analyzer: analyzer).connection.bytesPerCharacter
+    else { return }
+    let warning = SQLError(
+      mysql: 1267,
+      "A column keeps its collation beside a cast or variable of a wider character set. Choose one with COLLATE")
+    if !analyzer.warnings.contains(warning) { analyzer.warnings.append(warning) }
+  }
+
+  /// For `column = value` in the value's `_bin`: the same in the column's collation, which its index can find.
+  func indexedEquality(_ left: TypedExpression, _ right: TypedExpression) throws(SQLError) -> TypedExpression? {
+    let (column, value) = right.type.collation == .padded ? (left, right) : (right, left)
+    // A collation without a revision counts trailing spaces, which `_bin` ignores.
+    guard value.type.collation == .padded, case .column = column, let order = column.type.folding,
+      order.revised != order.former,
+      value.hasImplicitCollation, value.relations.isEmpty, !value.isVolatile, !value.hasExplicitCollation, isRevised
+    else { return nil }
+    return try typing.operatorCall(
+      ["pg_catalog", "="], column, .collate(typing.converted(value, to: .text), order), at: -1)
   }
 
   /// A column of `ascii` or `utf8mb3` is converted to the wider character set of another, and loses its collation.
@@ -136,7 +161,9 @@ struct MixedCollations: AnalyzerPart {
   /// A text that is compared in this type, without a collation of its own that the comparison must ignore.
   func compared(_ text: TypedExpression, as type: SQLType) -> TypedExpression {
     guard text.type.collation != nil, isRevised else { return text }
-    if type.collation == nil, text.type.collation == .padded || text.literal != nil, literals.isCoercible(text) {
+    if type.collation == nil, text.type.collation == .padded || text.relations.isEmpty, !text.hasExplicitCollation,
+      literals.isCoercible(text) || text.relations.isEmpty && text.hasImplicitCollation
+    {
       return typing.retyped(text, .text)
     }
     return text.literal.map { .constant($0, text.type) } ?? text
@@ -151,7 +178,7 @@ extension TypedExpression {
   }
 
   /// Whether it takes a collation from a cast or a user variable.
-  fileprivate var hasImplicitCollation: Bool {
+  var hasImplicitCollation: Bool {
     guard type.collation != nil else { return false }
     guard case .call(let call) = self else { return isVariableText || children.contains(where: \.hasImplicitCollation) }
     return call.givesImplicitCollation || !call.givesJSONText && call.arguments.contains(where: \.hasImplicitCollation)

@@ -16,6 +16,7 @@ extension TypeResolver {
     }
     if "+-*/%".contains(symbol) { return try arithmetic(symbol, left, right) }
     let test = try comparison(symbol, left, right)
+    if symbol == "=", let indexed = try mixed.indexedEquality(left, right) { return .and([indexed, test]) }
     guard case .column = left, left.kind.isNumber, right.kind == .text, right.literal != nil,
       case let lax = try withoutStrictComparisons({ () throws(SQLError) in try comparison(symbol, left, right) }),
       lax != test

@@ -109,7 +109,7 @@ extension TypedExpression {
   /// The operands from which it takes its collation.
   fileprivate var collatedOperands: [TypedExpression] {
     switch self {
-    case .call(let call): call.signature.name == InlinedCollations.boundary ? [] : call.arguments
+    case .call(let call): call.signature.name == InlinedCollations.boundary || call.givesJSONText ? [] : call.arguments
     case .aggregate(let call): call.arguments
     case .window(let call): call.arguments
     case .caseWhen, .coalesce, .extreme, .array, .element: children
