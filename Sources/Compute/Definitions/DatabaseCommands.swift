@@ -74,7 +74,8 @@ struct DatabaseCommands {
     } else {
       try await session.append(creation)
     }
-    if language != nil {
+    if language != nil, let order {
+      if locales["icu_locale"] == nil, order != inherited.collate { session.report(.sortedByICU(order)) }
       session.report(
         .notice("no index speeds up the order of texts in database \"\(name)\", except with COLLATE \"C\""))
     } else if let order {
@@ -151,5 +152,13 @@ struct DatabaseCommands {
   private func refuseBlock(_ command: String) throws(SQLError) {
     guard session.state.isInBlock else { return }
     throw SQLError(.activeSQLTransaction, "\(command) cannot run inside a transaction block")
+  }
+}
+
+extension SQLNotice {
+  static func sortedByICU(_ locale: String) -> SQLNotice {
+    .warning(
+      .warning, "locale \"\(locale)\" sorts by the rules of ICU, not of libc",
+      detail: "Texts with spaces or punctuation may have another order.")
   }
 }

@@ -197,9 +197,7 @@ extension Planner {
     -> [ColumnDraft]
   {
     let columns =
-      try image.types.isEmpty
-      ? query.analyzed?.columns ?? []
-      : markingDomains.analyze(.select(select), text: query.text, parameterTypes: query.parameterTypes).columns
+      try markingDomains.analyze(.select(select), text: query.text, parameterTypes: query.parameterTypes).columns
     guard names.count <= columns.count else { throw SQLError(.syntaxError, "too many column names were specified") }
     guard !columns.isEmpty else {
       throw SQLError(.featureNotSupported, "tables without columns are not supported")

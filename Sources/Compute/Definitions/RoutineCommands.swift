@@ -91,6 +91,11 @@ struct RoutineCommands {
         return session.report(.skipped(.duplicateObject, message + ", skipping"))
       }
       try planner.define(collation: &function, definition.options)
+      if function.traits["provider"] == "libc", let locale = function.traits["locale"],
+        Planner.collation(locale, true)?.locale != nil
+      {
+        session.report(.sortedByICU(locale))
+      }
     default:
       try apply(definition, to: &function)
       try planner.sign(&function, definition, text: text)

@@ -217,7 +217,13 @@ struct TypeCommands {
     guard let scope = session.state.scope else { return }
     for table in image.tables.values.sorted(by: { $0.id < $1.id }) where table.partition == nil && !table.isEntryTable {
       let columns = table.columns.filter { oids.contains($0.type.oid) }
-      guard !columns.isEmpty else { continue }
+      // A materialized view may have gone with a column of its table.
+      guard !columns.isEmpty, session.image.tables[table.id] != nil else { continue }
+      if image.materializedViews[table.id] != nil {
+        try await DropCommands(session: session).append(
+          [DropCommands.removal(of: table.id, in: image)], isCascade: true)
+        continue
+      }
       let alteration = TableAlteration(session.definitions, table.id, text: "", scope)
       let actions = columns.map { AlterTableAction.dropColumn($0.name, ifExists: false, isCascade: true) }
       _ = try await alteration.take(actions[...])

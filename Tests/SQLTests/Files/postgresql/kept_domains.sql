@@ -116,3 +116,23 @@ SELECT pg_typeof(a) FROM pg_am a LIMIT 1;
 --> pg_am
 -- differs: the type has no oid, so it is refused
 --< ERROR 0A000: pg_typeof of an array of a table's rows, or of a system catalog's row, is not supported
+-- A cast without a precision leaves none.
+CREATE TABLE widened AS SELECT n::numeric, v::varchar, t::timestamp, c::bpchar
+  FROM (SELECT 1::numeric(5, 2), 'a'::varchar(2), NULL::timestamp(0), 'a'::char(2)) s (n, v, t, c);
+--> SELECT 1
+SELECT types('widened');
+--> [types text]
+--> numeric, character varying, timestamp without time zone, bpchar
+CREATE DOMAIN pair AS int[];
+--> CREATE DOMAIN
+SELECT ARRAY['{1,2}'::pair]::text = '{{1,2}}' AS nested;
+--> [nested bool]
+--> f
+-- differs: arrays of a domain over an array are refused
+--< ERROR 0A000: an array of a domain over an array is not supported
+CREATE MATERIALIZED VIEW pairs AS SELECT '{1,2}'::pair;
+--> SELECT 1
+DROP DOMAIN pair CASCADE;
+--> DROP DOMAIN
+SELECT * FROM pairs;
+--> ERROR 42P01: relation "pairs" does not exist

@@ -13,6 +13,7 @@ extension ExpressionAnalyzer {
         hint: "Explicitly cast to the desired type, for example ARRAY[]::integer[].")
     }
     let (values, type) = try common(items, "ARRAY", scope, at: location)
+    try domains.checkElements(values, at: location)
     // Nested arrays are the rows of one array: the type is the same.
     guard let arrayType = type.isArray ? type.paddedBase : type.paddedBase.arrayType else {
       throw failure(

@@ -39,7 +39,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     case .parameter(let number, let location): return try parameter(number, at: location)
     case .cast(let value, let typeName, let location):
       let target = try typing.type(typeName)
-      return domains.declaring(try castExpression(value, target, scope, at: location), as: target)
+      return try domains.cast(castExpression(value, target, scope, at: location), to: target)
     case .binary(let name, let left, let right, let location):
       return try binary(name, left, right, scope, at: location)
     case .quantified(let name, let isAll, let left, let right, let location):

@@ -155,6 +155,24 @@ struct ValueDomains: AnalyzerPart {
     return .call(.init(signature: signature, arguments: [value], type: value.type))
   }
 
+  /// The result of an explicit cast. A cast to `numeric` changes no value of `numeric(5, 2)`, but a new column must not get that scale.
+  func cast(_ value: TypedExpression, to target: SQLType) throws(SQLError) -> TypedExpression {
+    let marked = declaring(value, as: target)
+    guard areMarked, target.modifier < 0, value.type.modifier >= 0, value.type.oid == target.oid else { return marked }
+    let limited: [SQLType] = [.numeric, .varchar, .varbit, .time, .timetz, .timestamp, .timestamptz, .interval]
+    guard limited.contains(target.elementType ?? target) else { return try blanks.withoutLength(marked) }
+    return typing.retyped(marked, value.type.with(modifier: -1))
+  }
+
+  /// PostgreSQL makes each of these values one element of an array, where Kunlog would add a dimension.
+  func checkElements(_ values: [TypedExpression], at location: SourceLocation) throws(SQLError) {
+    guard values.first?.type.isArray == true, request(for: values), let domain = common(values),
+      domain != domain.withoutDomain
+    else { return }
+    throw unsupported(
+      "an array of a domain over an array", at: location, hint: "Cast the elements to the domain's base type.")
+  }
+
   private func needsMark(_ type: SQLType) -> Bool {
     guard type.hasDomain else { return false }
     let oids = [type.oid, type.elementType?.oid]
@@ -240,7 +258,7 @@ extension Planner {
   /// A planner whose results have `OutputColumn.declared`.
   package var markingDomains: Planner {
     var planner = self
-    planner.marksDomains = !image.types.isEmpty
+    planner.marksDomains = true
     return planner
   }
 }
