@@ -29,10 +29,10 @@ package struct DateRules: OptionSet, Sendable {
     !contains(.commonYearZero) || timestamp >= MySQLMoment.range.lowerBound + 366 * MySQLMoment.dayLength
   }
 
-  /// Nor can it round up to the next second in that year.
+  /// Nor can it round up to the next minute in that year.
   func canRound(_ timestamp: Int64, to rounded: Int64) -> Bool {
-    let start = MySQLMoment.range.lowerBound
-    return canReach(timestamp) || (timestamp - start) / MySQLMoment.second == (rounded - start) / MySQLMoment.second
+    let (start, minute) = (MySQLMoment.range.lowerBound, 60 * MySQLMoment.second)
+    return canReach(timestamp) || (timestamp - start) / minute == (rounded - start) / minute
   }
 
   /// nil if there is no such day.

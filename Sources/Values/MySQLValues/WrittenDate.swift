@@ -52,7 +52,8 @@ struct WrittenDate {
     let microseconds = fields.count == 6 ? rest.takeFraction(rules) : 0
     isTruncated = !rest.allSatisfy(isBlank)
     hasCommonYearZero = rules.contains(.commonYearZero)
-    if hasCommonYearZero, year == 0, month > 0, microseconds == MySQLMoment.second { return nil }
+    // See `DateRules.canRound`.
+    if hasCommonYearZero, year == 0, month > 0, numbers[5] == 59, microseconds == MySQLMoment.second { return nil }
     add(fraction: microseconds)
   }
 

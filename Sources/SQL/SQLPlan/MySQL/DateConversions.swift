@@ -118,6 +118,14 @@ struct DateConversions: AnalyzerPart {
       && mayBeMissing(values[0]) && values.dropFirst().contains(where: mayBeMissing)
   }
 
+  /// A text or number as a cast, whose invalid date later comparisons see; nil if a `MissingDay` serves.
+  func keepingFields(_ value: TypedExpression, beside others: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    guard needsFields([value] + others) else { return nil }
+    try checkWhole(value, as: .timestamp)
+    let date = try typing.converted(value, to: .timestamp, implicitRules.union([.cast, .zeroInDate]))
+    return comparedCast(date) == nil ? nil : date
+  }
+
   /// A duration that sorts the value by the fields of its date. Dates are never compared in the type `time` otherwise.
   private func order(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
     try checkWhole(value, as: .timestamp)

@@ -32,6 +32,7 @@ struct MixedComparisons: AnalyzerPart {
       analyzer.hasRevisedDates,
       typing.declaredType(of: value)?.name != .year
     {
+      if let date = try dateConversions.keepingFields(value, beside: [low, high]) { return date }
       return try dateConversions.compared(
         value, as: low.kind == .time || high.kind == .time ? .time : .timestamp, .momentBefore)
     }

@@ -22,7 +22,6 @@ struct RareCalls: AnalyzerPart {
     switch (name, a.count) {
     case ("column_create", 2...), ("column_add", 3...), ("column_delete", 2...), ("column_get", 2):
       return try DynamicColumnCalls(analyzer: analyzer).call(name, a)
-    case ("column_json", 1) where analyzer.hasMySQLCalendar: return try typing.mysqlFunction("_column_json", a)
     case ("extractvalue", _), ("updatexml", _):
       guard a.count == (name == "updatexml" ? 3 : 2) else { return try typing.mysqlFunction(name, []) }
       let path = a[1].operands(of: "_xpath") ?? [a[1]]

@@ -39,9 +39,7 @@ enum DynamicColumnFunctions {
       let names = try DynamicRecord(a.bytes(0)).columns.map { String(decoding: $0.name, as: UTF8.self) }
       return .text(names.map { "`\($0.replacing("`", with: "``"))`" }.joined(separator: ","))
     },
-    MySQLFunction("_column_json", "b>t") { a throws(SQLError) in .text(try json(a.bytes(0), escapesNames: false)) },
-    // For expressions from before feature level 27.
-    MySQLFunction("column_json", "b>t") { a throws(SQLError) in .text(try json(a.bytes(0), escapesNames: true)) },
+    MySQLFunction("column_json", "b>t") { a throws(SQLError) in .text(try json(a.bytes(0), depth: 1)) },
   ]
 
   /// The second argument; nil if it is a negative number.
@@ -100,23 +98,13 @@ enum DynamicColumnFunctions {
     return type == .int8 ? .integer(bits) : .text(String(UInt64(bitPattern: bits)))
   }
 
-  private static func json(_ bytes: [UInt8], escapesNames: Bool, depth: Int = 1) throws(SQLError) -> String {
+  private static func json(_ bytes: [UInt8], depth: Int) throws(SQLError) -> String {
     guard depth <= maximumDepth else {
       throw SQLError(mysql: 1920, "COLUMN_JSON reads at most \(maximumDepth) levels of dynamic columns")
     }
     let members = try DynamicRecord(bytes).columns.map { name, value throws(SQLError) in
-      let written = String(decoding: name, as: UTF8.self)
-      let key = quoted(written) + ":"
-      // MariaDB does not escape names, and so returns invalid JSON or other names.
-      guard escapesNames || key == "\"\(written)\":" else {
-        throw SQLError(
-          .featureNotSupported,
-          "COLUMN_JSON of a name with a double quote, backslash or control character is not supported",
-          hint: "Use COLUMN_LIST and COLUMN_GET.")
-      }
-      if value.kind == .record {
-        return try key + json(Array(value.bytes), escapesNames: escapesNames, depth: depth + 1)
-      }
+      let key = quoted(String(decoding: name, as: UTF8.self)) + ":"
+      if value.kind == .record { return try key + json(Array(value.bytes), depth: depth + 1) }
       let decoded = try value.decoded()
       let text = try value.text() ?? String(String.UnicodeScalarView(decoded.bytes(.standard).map(Unicode.Scalar.init)))
       return key + (MySQLValue.Kind(decoded.type).isNumber ? text : quoted(text))

@@ -66,5 +66,6 @@ SELECT hex(column_create(1, 'x', 2, repeat('y', 2))) a;
 SELECT column_json(column_create('a"b', 1)) a;
 --> [a text]
 --> {"a"b":1}
--- differs: MariaDB writes invalid JSON, so it is refused
---< ERROR 1235 42000: COLUMN_JSON of a name with a double quote, backslash or control character is not supported
+-- differs: MariaDB writes invalid JSON
+--< [a text]
+--< {"a\"b":1}

@@ -41,6 +41,9 @@ SELECT to_days('0000-02-29') a, str_to_date('0000 100', '%Y %j') b, str_to_date(
   timediff('0000-03-01 00:00:00', '0000-02-28 00:00:00') d;
 --> [a | b | c date | d time]
 --> NULL | NULL | 0001-01-01 | 24:00:00
+SELECT round(TIMESTAMP '0000-03-01 10:00:59.7') a;
+--> [a]
+--> NULL
 SELECT DATE '0000-02-29';
 --> ERROR 1525 HY000: Incorrect DATE value: '0000-02-29'
 -- Days that do not exist are compared by their fields, also with each other.
@@ -76,3 +79,9 @@ SELECT id FROM entry WHERE id > 2 AND date(s) IN (SELECT date(other) FROM entry 
 SELECT id FROM entry WHERE at <= date(s);
 --> [id int]
 --> 1
+SELECT id FROM entry WHERE other BETWEEN date(s) AND '2021-07-01';
+--> [id int]
+--> 1
+--> 2
+--> 3
+--> 4
