@@ -269,6 +269,8 @@ extension RowwiseWrite {
         var write = WriteFragment(fragment: $0, rows: rows, movesRows: group[1] == 1, isByKey: true)
         // InnoDB has no error for a row that has changed its partition.
         write.leavesPartition = group[2] == 1 && !session.dialect.writesNewestRows
+        // With a counting, shards do not write unchanged rows, so those keep their version in InnoDB's snapshot.
+        if session.dialect.writesNewestRows { write.fragment.counting = RowCounting(changed: 1, unchanged: 1) }
         return removes ? write.moving(changes, at: places) : write
       }
     }

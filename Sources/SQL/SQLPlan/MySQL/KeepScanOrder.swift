@@ -300,7 +300,10 @@ struct KeepScanOrder {
     let scan = ScanOrder(id, select.condition?.conjuncts ?? [], unread: [id], rangeTable, rewriter.image)
     guard scan?.findsOneRow != true else { return nil }
     let used = usedColumns[id] ?? []
-    let own = scan?.keysOfBranches(after: sorted) ?? scan?.keys(after: sorted, reading: used) ?? []
+    var own = scan?.keysOfBranches(after: sorted) ?? scan?.keys(after: sorted, reading: used) ?? []
+    if scan == nil, select.isGrouped {
+      own = TieKeys(rewriter: rewriter, select: select) { _ in select.condition?.conjuncts ?? [] }.keys(id, unread: [id], after: sorted)
+    }
     if let scan, scan.mergesPartitions(reading: used) || sorted.first.map(scan.beginsIndex) == true { return own }
     return PartitionOrder.key(of: id, rewriter).map { [$0] + own }
   }

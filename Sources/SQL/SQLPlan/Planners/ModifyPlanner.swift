@@ -248,13 +248,15 @@ struct ModifyPlanner {
       event: action.event,
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
-    plan.template.counting = analyzer.writes.updateCounting
+    let counting = analyzer.writes.updateCounting
+    // Without a counting, shards would also write unchanged rows.
+    if analyzer.mysql != nil { plan.template.counting = counting ?? RowCounting(changed: 1, unchanged: 1) }
     plan.relation.noteSearch(by: condition?.conjuncts ?? [], where: condition, analyzer.rangeTable, image)
     let fixed = plan.template.columns(of: target, fixedBy: condition)
     plan.template.findWrittenKey(of: table, on: plan.relation.tablets, image) { fixed[$0] }
     // MySQL does not count a row that keeps its values, so a second run may compute them again.
     let isRepeatable =
-      plan.template.counting == nil ? condition?.isVolatile != true : !computed.contains(where: \.isVolatile)
+      counting == nil ? condition?.isVolatile != true : !computed.contains(where: \.isVolatile)
     plan.relation.searches =
       EntryPlanner(
         target, where: condition?.conjuncts ?? [], analyzer.rangeTable, image, analyzer.planner.session.rules)?

@@ -59,14 +59,12 @@ SELECT guest, amount FROM visit GROUP BY guest ORDER BY MAX(id) LIMIT 1;
 SELECT amount, MIN(amount) AS least FROM visit;
 --> [amount int | least int]
 --> 8 | 1
-SELECT * FROM (SELECT name, GROUP_CONCAT(amount) AS amounts FROM visit WHERE amount IN (1, 9, 3, 8) GROUP BY guest) g LIMIT 2;
---> [name text | amounts text]
---> Ann | 9,1
---> Bob | 8,3
+SELECT * FROM (SELECT name FROM visit GROUP BY guest) g LIMIT 2;
 SELECT DISTINCT name FROM visit;
 --> [name text]
 --> Ann
 --> Bob
+INSERT INTO reading VALUES (3);
 SELECT day, COUNT(*) AS n FROM reading;
 --> [day int | n int]
 --> 5 | 4

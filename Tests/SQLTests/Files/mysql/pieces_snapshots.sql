@@ -42,6 +42,8 @@ DELETE FROM note;
 -- session: main
 UPDATE line SET amount = 0;
 --> OK
+UPDATE line SET cart = 3 WHERE id = 2;
+--> OK
 SELECT GROUP_CONCAT(id, ':', cart, ':', amount ORDER BY id) AS items FROM line;
 --> [items text]
 --> 1:1:0,2:2:0,3:3:0,4:4:0,5:5:0,6:6:0
