@@ -26,12 +26,14 @@ struct DisplacedRows {
     (self.reading, self.snapshot, self.transaction, self.scope) = (reading, snapshot, transaction, scope)
   }
 
-  /// Lists the rows in the fragments that read their pieces.
-  func hide(in requests: inout [[ShardFragment]]) async throws(AttemptFailure) {
-    // No shard has all commits of a piece that has moved since the snapshot.
-    let read = Set(requests.joined().flatMap(\.tablets).filter { !$0.isFormer }.map(\.id))
+  /// Lists the rows in the fragments that read their pieces. `requests` has the groups as they will be sent.
+  func hide(from groups: [[Fragment]], in requests: inout [[ShardFragment]]) async throws(AttemptFailure) {
+    let tablets = groups.joined().flatMap(\.tablets)
     for table in Set(transaction.writtenPieces.pieces.values.map(\.tableID)).sorted() {
-      try await check(read.intersection(reading.session.image.tablets(of: table).map(\.id)), of: table)
+      let read = tablets.filter { $0.tableID == table }
+      // No shard has all commits of such a piece. An unsplit table that has moved and is then written gives the same error.
+      guard !read.contains(where: \.isFormer) else { throw .failed(.movedSinceSnapshot) }
+      try await check(Set(read.map(\.tabletID)), of: table)
     }
     let written = transaction.writtenPieces.pieces.values
     for request in requests.indices {

@@ -273,7 +273,9 @@ package struct QueryExecution {
         requests[requests.count - 1].append(encoded(fragment, values))
       }
     }
-    if shared != nil, let displaced = DisplacedRows(self, scope) { try await displaced.hide(in: &requests) }
+    if shared != nil, let displaced = DisplacedRows(self, scope) {
+      try await displaced.hide(from: groups, in: &requests)
+    }
     return try await readers(requests, on: groups.map { $0[0].shardID }, at: snapshot, scope)
   }
 

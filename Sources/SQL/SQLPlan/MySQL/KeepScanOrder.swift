@@ -302,7 +302,8 @@ struct KeepScanOrder {
     let used = usedColumns[id] ?? []
     var own = scan?.keysOfBranches(after: sorted) ?? scan?.keys(after: sorted, reading: used) ?? []
     if scan == nil, select.isGrouped {
-      own = TieKeys(rewriter: rewriter, select: select) { _ in select.condition?.conjuncts ?? [] }.keys(id, unread: [id], after: sorted)
+      own = TieKeys(rewriter: rewriter, select: select) { _ in select.condition?.conjuncts ?? [] }.keys(
+        id, unread: [id], after: sorted)
     }
     if let scan, scan.mergesPartitions(reading: used) || sorted.first.map(scan.beginsIndex) == true { return own }
     return PartitionOrder.key(of: id, rewriter).map { [$0] + own }

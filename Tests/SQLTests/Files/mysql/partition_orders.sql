@@ -60,11 +60,15 @@ SELECT amount, MIN(amount) AS least FROM visit;
 --> [amount int | least int]
 --> 8 | 1
 SELECT * FROM (SELECT name FROM visit GROUP BY guest) g LIMIT 2;
+--> [name text]
+--> Ann
+--> Bob
 SELECT DISTINCT name FROM visit;
 --> [name text]
 --> Ann
 --> Bob
 INSERT INTO reading VALUES (3);
+--> OK, 1 affected
 SELECT day, COUNT(*) AS n FROM reading;
 --> [day int | n int]
---> 5 | 4
+--> 5 | 5
