@@ -36,9 +36,7 @@ struct CheckedRows: AnalyzerPart {
       guard !select.from.isEmpty else { return SkippedOperands(analyzer: analyzer).guarded(output(target)) }
       let value = guarded(output(target))
       guard isLimited, !isOneGroup, select.distinct == .no else { return value }
-      // `LateTargets` runs subqueries before the sort.
-      return (sorted.isEmpty ? value.withLateSubqueryChecks : value.withoutSubqueryChecks)
-        .withLateChecks(inAggregates: false)
+      return value.withLateSubqueryChecks.withLateChecks(inAggregates: false)
     }
     if case .on = select.distinct, analyzer.mysql != nil { select.distinct = .on(select.targets) }
     query.orderBy = zip(query.orderBy, order).map { $0.by($1) }
@@ -104,6 +102,7 @@ struct CheckedRows: AnalyzerPart {
     if analyzer.checks.reach == .returned {
       own = own.map { $0.callsRoutine || $0.hasWarning ? $0 : $0.withoutChecks }
     }
+    select.from = select.from.map { $0.mapConditions { condition, _ in condition.replacing(lifted) } }
     let joined = select.from.flatMap(\.innerConjuncts)
     let all = own + joined
     own += joined.filter(\.hasCheck)
@@ -137,6 +136,12 @@ struct CheckedRows: AnalyzerPart {
     var (first, last) = (given.filter { !$0.isVolatile }.map(\.withoutChecks), [TypedExpression]())
     for conjunct in conjuncts {
       let unchecked = conjunct.withoutChecks
+      // Within CASE, it could use no index. A condition without columns may be there to protect it.
+      if !unchecked.isVolatile, isIndependentList(conjunct), !conjuncts.contains(where: \.relations.isEmpty) {
+        plain.append(conjunct)
+        first.append(unchecked)
+        continue
+      }
       guard !unchecked.isVolatile, !conjunct.hasCheck || conjunct.contains(intoQueries: false, { key(of: $0) != nil })
       else {
         last.append(conjunct)
@@ -150,8 +155,15 @@ struct CheckedRows: AnalyzerPart {
       first.append(unchecked)
       if conjunct.hasCheck { last.append(conjunct) }
     }
+    guard !last.isEmpty else { return .all(plain) }
     let branch = TypedExpression.TypedBranch(condition: .and(first + last), result: .constant(.boolean(true), .bool))
     return .all(plain + [guarded(.caseWhen([branch], otherwise: nil, .bool))])
+  }
+
+  /// Whether it is IN, ANY or ALL over an uncorrelated subquery, and has no checks outside of that subquery.
+  private func isIndependentList(_ test: TypedExpression) -> Bool {
+    guard case .subquery(let subquery) = test, case .compare(let tested, _, _) = subquery.kind else { return false }
+    return !tested.contains(where: \.hasCheck) && QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty
   }
 
   /// The value that an index or a join can search for; nil if this is no such comparison.

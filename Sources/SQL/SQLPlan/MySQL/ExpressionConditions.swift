@@ -75,14 +75,11 @@ struct ExpressionConditions: AnalyzerPart {
     analyzer.checks.reach = reach
   }
 
-  /// IN, ANY, ALL and a condition's EXISTS get no checks: MySQL may turn them into joins, which read other rows.
   func subquery(_ subquery: Subquery, _ scope: Scope) throws(SQLError) -> TypedExpression {
-    let isOutput = analyzer.clause == .select
     analyzer.checks.nextReach =
       switch analyzer.checks.reach {
-      case _ where subquery.kind != .scalar && (subquery.kind != .exists || !isOutput): .nothing
       case .outsideQueries: isStoring ? .everything : .nothing
-      case .returned: isOutput ? .everything : .functionArguments
+      case .returned: analyzer.clause == .select ? .everything : .functionArguments
       case let reach: reach
       }
     return try analyzer.subquery(subquery, scope)
@@ -185,13 +182,11 @@ extension TypedExpression {
 
   var hasWarning: Bool { contains(\.isWarning) }
 
-  var withoutChecks: TypedExpression { withoutOwnChecks.withoutSubqueryChecks }
+  var withoutChecks: TypedExpression { withoutOwnChecks.mapQueries { $0.mapAllExpressions(\.withoutChecks) } }
 
   private var withoutOwnChecks: TypedExpression {
     check?.arguments[isWarning ? 2 : 1].withoutOwnChecks ?? mapChildren(\.withoutOwnChecks)
   }
-
-  var withoutSubqueryChecks: TypedExpression { mapQueries { $0.mapAllExpressions(\.withoutChecks) } }
 
   /// For an operand that may be skipped. Shards would run its subqueries in advance.
   var withLateSubqueryChecks: TypedExpression {

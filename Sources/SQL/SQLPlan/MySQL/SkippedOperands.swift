@@ -6,6 +6,7 @@ import SQLTypes
 /// effects into a CASE.
 struct SkippedOperands: AnalyzerPart {
   static let keptOperand = "kept operand"
+  private static let guardedOperand = "guarded operand"
 
   private static let stoppingAtNull: Set<Substring> = [
     "=", "<>", "<", "<=", ">", ">=", "/", "%", "_quotient", "_remainder", "_div", "_&", "_|", "concat", "greatest",
@@ -38,7 +39,7 @@ struct SkippedOperands: AnalyzerPart {
       // These take the function's name before its own arguments.
       let start = [.mysqlCall, .mysqlBrief, .sqlite("mysql_rare")].contains(call.signature.implementation) ? 1 : 0
       call.arguments[start...] =
-        guarded(Array(call.arguments[start...]), if: { $0.hasCheck || $0.hasEffect }, by: conditions)[...]
+        guarded(Array(call.arguments[start...]), if: { $0.hasCheck || $0.hasEffect }, isChain: call.isDecimalArithmetic, by: conditions)[...]
       return .call(call)
     default: return value.mapChildren(guarded)
     }
@@ -73,7 +74,7 @@ struct SkippedOperands: AnalyzerPart {
         return [typing.call("chooses", [chosen, .integer(place)], .bool, .inline(sql))]
       }
     }
-    guard let skips = Self.skipping(name, call.type) else { return nil }
+    guard let skips = Self.skipping(name, call) else { return nil }
     return { known, place in
       known.indices.filter { skips($0, place) }.compactMap { known[$0] }
         .filter { $0.unwrapped.literal?.isNull != false }.map { .isNull($0, isNegated: true) }
@@ -82,8 +83,8 @@ struct SkippedOperands: AnalyzerPart {
 
   /// Whether NULL at one place makes MariaDB skip the operand at another. Places count the collations and types that the
   /// signature of a `MySQLFunction` adds.
-  private static func skipping(_ name: Substring, _ type: SQLType) -> ((_ null: Int, _ place: Int) -> Bool)? {
-    if stoppingAtNull.contains(name) || ["+", "-", "*"].contains(name) && type.base == .numeric { return (<) }
+  private static func skipping(_ name: Substring, _ call: TypedExpression.Call) -> ((_ null: Int, _ place: Int) -> Bool)? {
+    if stoppingAtNull.contains(name) || call.isDecimalArithmetic { return (<) }
     switch name {
     case "concat_ws", "interval", "nullif": return { $0 == 0 && $1 > 0 }
     case "_nullif": return { $0 == 1 && $1 > 1 }
@@ -107,7 +108,7 @@ struct SkippedOperands: AnalyzerPart {
     }
   }
 
-  private func guarded(_ given: [TypedExpression], if matters: (TypedExpression) -> Bool, by conditions: Conditions)
+  private func guarded(_ given: [TypedExpression], if matters: (TypedExpression) -> Bool, isChain: Bool = false, by conditions: Conditions)
     -> [TypedExpression]
   {
     var operands = given.map(guarded)
@@ -116,12 +117,22 @@ struct SkippedOperands: AnalyzerPart {
     for place in 0...last {
       if matters(given[place]), let condition = TypedExpression.all(conditions(known, place)) {
         operands[place] = typing.call(
-          "guarded operand", [condition, operands[place].withLateSubqueryChecks], given[place].type,
+          Self.guardedOperand, [condition, operands[place].withLateSubqueryChecks], given[place].type,
           .inline("CASE WHEN $1 THEN $2 END"))
       }
-      if place < last, known[place] == nil { known[place] = keep(&operands[place]) }
+      if place < last, known[place] == nil { known[place] = isChain ? keepLastTerm(&operands[place]) : keep(&operands[place]) }
     }
     return operands
+  }
+
+  /// A sum is NULL exactly if its last, guarded term is. Keeping that term adds no depth to a long sum, which SQLite must parse.
+  private func keepLastTerm(_ operand: inout TypedExpression) -> TypedExpression {
+    guard case .call(var call) = operand,
+      call.signature.implementation == .inline("$1") && call.arguments.count == 1
+        || call.isDecimalArithmetic && call.arguments.last?.operands(of: Self.guardedOperand) != nil
+    else { return keep(&operand) }
+    defer { operand = .call(call) }
+    return keepLastTerm(&call.arguments[call.arguments.count - 1])
   }
 
   /// Makes the operand store its value, and returns a reference to that. The writer's own places are not negative.
@@ -173,4 +184,8 @@ extension TypedExpression {
         }
       }
   }
+}
+
+extension TypedExpression.Call {
+  fileprivate var isDecimalArithmetic: Bool { ["+", "-", "*"].contains(signature.name) && type.base == .numeric }
 }

@@ -118,6 +118,7 @@ extension TypedExpression {
   fileprivate var dependsOnOrder: Bool { isSequenceCall || isVolatileRoutine || hasSessionEffect }
 
   private var hasSessionEffect: Bool {
+    if case .subquery = self { return contains { $0.operands(of: ExpressionConditions.lateCheck) != nil } }
     guard case .call(let call) = self, case let name = call.signature.name else { return false }
     return name.hasPrefix("pg_advisory_") || name.hasPrefix("pg_try_advisory_")
       || ["pg_notify", "set_config", "pg_cancel_backend", "pg_terminate_backend"].contains(name)

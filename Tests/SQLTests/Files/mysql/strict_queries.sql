@@ -9,6 +9,8 @@ INSERT INTO sale VALUES (1, 1), (3, 0);
 --> OK, 2 affected
 CREATE VIEW ratio AS SELECT id, size, 10 / size AS part FROM lot;
 --> OK
+CREATE FUNCTION one() RETURNS int RETURN 1;
+--> OK
 CREATE PROCEDURE clauses(wanted int) BEGIN
     DECLARE r, errors varchar(199) DEFAULT '';
     DECLARE CONTINUE HANDLER FOR SQLEXCEPTION SET errors = concat(errors, @step, ' ');
@@ -26,6 +28,12 @@ CREATE PROCEDURE clauses(wanted int) BEGIN
     SET @step = 'union', r = (SELECT 0 / size FROM lot WHERE shelf = wanted UNION SELECT 0);
     SET @step = 'view', r = (SELECT part FROM ratio WHERE id = wanted);
     SET @step = 'unused', r = (SELECT sum(if(size, part, 0)) FROM ratio);
+    SET @step = 'in', r = (SELECT count(*) FROM sale WHERE id IN (SELECT 2 / size FROM lot WHERE shelf = wanted));
+    SET @step = 'exists', r = (SELECT count(*) FROM lot WHERE shelf = wanted AND EXISTS (SELECT 1 FROM sale WHERE amount / size));
+    SET @step = 'first', r = (SELECT (SELECT amount / size FROM sale WHERE id = 1) FROM lot WHERE id >= wanted ORDER BY code LIMIT 1);
+    SET @step = 'last', r = (SELECT (SELECT amount / size FROM sale WHERE id = 1) FROM lot ORDER BY size LIMIT 1);
+    SET @step = 'long', r = one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2
+      + one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2 + (SELECT count(*) FROM sale);
     SET @step = 'into-where'; SELECT count(*) INTO r FROM ratio WHERE part > 0;
     SET @step = 'into-group'; SELECT 1 / sum(size) INTO r FROM lot WHERE shelf = wanted GROUP BY shelf;
     SELECT rtrim(errors) AS errors;
@@ -33,11 +41,11 @@ CREATE PROCEDURE clauses(wanted int) BEGIN
 --> OK
 CALL clauses(1);
 --> [errors text]
---> on offset
+--> on offset last
 --> OK, 2 affected
 CALL clauses(2);
 --> [errors text]
---> where text order key sum having distinct union view into-group
+--> where text order key sum having distinct union view in exists last into-group
 --> OK, 1 affected
 
 -- Writes.
