@@ -163,7 +163,8 @@ struct CheckedRows: AnalyzerPart {
   /// Whether it is IN, ANY or ALL over an uncorrelated subquery, and has no checks outside of that subquery.
   private func isIndependentList(_ test: TypedExpression) -> Bool {
     guard case .subquery(let subquery) = test, case .compare(let tested, _, _) = subquery.kind else { return false }
-    return !tested.contains(where: \.hasCheck) && QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty
+    return !tested.contains(where: \.hasCheck)
+      && QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty
   }
 
   /// The value that an index or a join can search for; nil if this is no such comparison.

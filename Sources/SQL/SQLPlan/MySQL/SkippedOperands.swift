@@ -39,7 +39,9 @@ struct SkippedOperands: AnalyzerPart {
       // These take the function's name before its own arguments.
       let start = [.mysqlCall, .mysqlBrief, .sqlite("mysql_rare")].contains(call.signature.implementation) ? 1 : 0
       call.arguments[start...] =
-        guarded(Array(call.arguments[start...]), if: { $0.hasCheck || $0.hasEffect }, isChain: call.isDecimalArithmetic, by: conditions)[...]
+        guarded(
+          Array(call.arguments[start...]), if: { $0.hasCheck || $0.hasEffect }, isChain: call.isDecimalArithmetic,
+          by: conditions)[...]
       return .call(call)
     default: return value.mapChildren(guarded)
     }
@@ -83,7 +85,9 @@ struct SkippedOperands: AnalyzerPart {
 
   /// Whether NULL at one place makes MariaDB skip the operand at another. Places count the collations and types that the
   /// signature of a `MySQLFunction` adds.
-  private static func skipping(_ name: Substring, _ call: TypedExpression.Call) -> ((_ null: Int, _ place: Int) -> Bool)? {
+  private static func skipping(_ name: Substring, _ call: TypedExpression.Call) -> (
+    (_ null: Int, _ place: Int) -> Bool
+  )? {
     if stoppingAtNull.contains(name) || call.isDecimalArithmetic { return (<) }
     switch name {
     case "concat_ws", "interval", "nullif": return { $0 == 0 && $1 > 0 }
@@ -108,7 +112,9 @@ struct SkippedOperands: AnalyzerPart {
     }
   }
 
-  private func guarded(_ given: [TypedExpression], if matters: (TypedExpression) -> Bool, isChain: Bool = false, by conditions: Conditions)
+  private func guarded(
+    _ given: [TypedExpression], if matters: (TypedExpression) -> Bool, isChain: Bool = false, by conditions: Conditions
+  )
     -> [TypedExpression]
   {
     var operands = given.map(guarded)
@@ -120,7 +126,9 @@ struct SkippedOperands: AnalyzerPart {
           Self.guardedOperand, [condition, operands[place].withLateSubqueryChecks], given[place].type,
           .inline("CASE WHEN $1 THEN $2 END"))
       }
-      if place < last, known[place] == nil { known[place] = isChain ? keepLastTerm(&operands[place]) : keep(&operands[place]) }
+      if place < last, known[place] == nil {
+        known[place] = isChain ? keepLastTerm(&operands[place]) : keep(&operands[place])
+      }
     }
     return operands
   }
