@@ -29,10 +29,10 @@ package struct DateRules: OptionSet, Sendable {
     !contains(.commonYearZero) || timestamp >= MySQLMoment.range.lowerBound + 366 * MySQLMoment.dayLength
   }
 
-  /// Nor can it round up to the next minute in that year.
+  /// Nor can it round up to the next hour in that year.
   func canRound(_ timestamp: Int64, to rounded: Int64) -> Bool {
-    let (start, minute) = (MySQLMoment.range.lowerBound, 60 * MySQLMoment.second)
-    return canReach(timestamp) || (timestamp - start) / minute == (rounded - start) / minute
+    let (start, hour) = (MySQLMoment.range.lowerBound, 3600 * MySQLMoment.second)
+    return canReach(timestamp) || (timestamp - start) / hour == (rounded - start) / hour
   }
 
   /// nil if there is no such day.

@@ -53,7 +53,9 @@ struct WrittenDate {
     isTruncated = !rest.allSatisfy(isBlank)
     hasCommonYearZero = rules.contains(.commonYearZero)
     // See `DateRules.canRound`.
-    if hasCommonYearZero, year == 0, month > 0, numbers[5] == 59, microseconds == MySQLMoment.second { return nil }
+    if hasCommonYearZero, year == 0, month > 0, numbers[4...5] == [59, 59], microseconds == MySQLMoment.second {
+      return nil
+    }
     add(fraction: microseconds)
   }
 

@@ -41,7 +41,7 @@ SELECT to_days('0000-02-29') a, str_to_date('0000 100', '%Y %j') b, str_to_date(
   timediff('0000-03-01 00:00:00', '0000-02-28 00:00:00') d;
 --> [a | b | c date | d time]
 --> NULL | NULL | 0001-01-01 | 24:00:00
-SELECT round(TIMESTAMP '0000-03-01 10:00:59.7') a;
+SELECT round(TIMESTAMP '0000-03-01 10:59:59.7') a;
 --> [a]
 --> NULL
 SELECT DATE '0000-02-29';
