@@ -29,9 +29,12 @@ struct RuleCommand {
   }
 
   private func runAlone(_ statement: NestedStatement) async throws -> Int {
+    let sequences = session.sequences.values
     let rows = try await checkedRows(reading: command.reads)
+    let hasDrawn = session.sequences.values != sequences
     guard rows.rowCount > 0 || mayActWithoutRows(statement) else { return 0 }
     let count = try await running(with: rows, from: nil) { try await run(statement, for: rows) }
+    if hasDrawn, count < rows.rowCount { warnOfSkippedNumbers() }
     if count > rows.rowCount, drawsValues(reading: command.reads) {
       // A join has read the values of one row several times.
       _ = try await checkedRows(reading: command.reads.mapValues { 2 * $0 })
@@ -58,11 +61,24 @@ struct RuleCommand {
       !further.contains(where: { active.contains($0.id) || image.isFormerRule($0.id, $0.trigger) })
     else { return nil }
     let source = NestedRuleSource(self, statement)
+    let mayLeaveOutRows = event != .insert || further.contains { !$0.trigger.condition.isEmpty }
+    let sequences = session.sequences.values
+    defer { if mayLeaveOutRows, session.sequences.values != sequences { warnOfSkippedNumbers() } }
     do {
       return try await running(with: rules.emptyRows(), from: source) {
         try await session.interpreting { try $0.runJoined(statement) }
       }
     } catch { throw source.failure ?? error }
+  }
+
+  /// A command gets its rows complete. PostgreSQL computes NEW only for those that the command's own conditions leave.
+  private func warnOfSkippedNumbers() {
+    guard drawsValues(reading: command.reads) else { return }
+    session.report(
+      .warning(
+        .warning, "rule \"\(rule.name)\" may have drawn sequence values for rows that its command leaves out",
+        detail: "The sequence can have gaps that it would not have in PostgreSQL.",
+        hint: "Use a trigger instead of the rule."))
   }
 
   private func running<Result>(with rows: RowStore, from source: NestedRuleSource?, _ body: () async throws -> Result)

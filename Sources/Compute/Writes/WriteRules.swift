@@ -27,7 +27,6 @@ final class WriteRules {
   let outer: NestedRuleSource?
   /// The tablet and key of the last row that no rule has replaced.
   private var lastUnreplaced: [StoredValue] = []
-  private var hasWarned = false
 
   private init?(_ write: RowwiseWrite) {
     guard write.hasTriggers, let event = write.plan.events.first else { return nil }
@@ -191,15 +190,13 @@ final class WriteRules {
     let kept = try await filter(changes, where: rule, applies: wanted) { _ in
       try await rows(write.computing(write.plan.rules.conditionValues[rule.id], for: changes), of: write)
     }
-    if plan.rules.hasEarlyEffects,
-      kept.count < changes.count || !varyingColumns(plan.rules.conditionReads[rule.id] ?? [:]).isEmpty,
-      !exchange(&hasWarned, with: true)
+    if let effects = plan.rules.earlyEffects, !changes.isEmpty,
+      kept.count < (effects == .once ? 1 : changes.count)
+        || !varyingColumns(plan.rules.conditionReads[rule.id] ?? [:]).isEmpty
     {
-      session.report(
-        .warning(
-          .warning, "volatile values were computed for all rows before the condition of rule \"\(rule.name)\"",
-          detail: "Sequences may give other numbers than in PostgreSQL.",
-          hint: "Move the subqueries of these values from SET to FROM."))
+      throw SQLError(
+        .featureNotSupported, "a volatile subquery in SET is not supported with the condition of rule \"\(rule.name)\"",
+        hint: "Compute its value in a statement of its own.")
     }
     return kept
   }
@@ -242,8 +239,14 @@ extension RowwiseWrite {
   func computing(_ late: RowwisePlan.LateValues?, for found: [Change]) async throws -> [Change] {
     guard let late, !found.isEmpty else { return found }
     var changes = found
-    // The query scans only the given rows, and so keeps their order.
-    for (place, values) in try await rows(late.query, over: given(found, areOld: true)).enumerated() {
+    var (groups, results) = ([found], [[StoredValue]]())
+    // Only a plain scan of the given rows is sure to keep their order.
+    if plan.rules.hasLateSubquery {
+      groups = found.map { [$0] }
+      _ = scope.sharedSnapshot(isNeeded: true)
+    }
+    for group in groups { results += try await rows(late.query, over: given(group, areOld: true)) }
+    for (place, values) in results.enumerated() {
       for (column, value) in zip(late.columns, values) { changes[place].new?[column] = value }
     }
     return changes

@@ -100,6 +100,7 @@ extension AnalyzedStatement {
     if case .query(let returning)? = plan.returning, !returning.relations.isEmpty { return true }
     return self.plan.source != nil || plan.checks.contains { !$0.query.relations.isEmpty }
       || plan.search?.actions.contains { $0.late != nil } == true || plan.hasReadingCondition
+      || plan.rules.hasLateSubquery
   }
 
   /// The tables that its own plan reads while it locks rows.

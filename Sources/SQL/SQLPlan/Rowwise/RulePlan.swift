@@ -22,6 +22,8 @@ package struct RulePlan: Sendable {
     case withoutTable(QueryPlan)
   }
 
+  package enum Effects: Sendable { case once, forEachRow }
+
   package var commands: [Command] = []
   /// By rule: how often its condition reads each column of NEW.
   package var conditionReads: [ObjectID: [Int: Int]] = [:]
@@ -31,8 +33,9 @@ package struct RulePlan: Sendable {
   /// the command, or the UPDATE itself, computes its own for the remaining rows.
   package var conditionValues: [ObjectID: RowwisePlan.LateValues] = [:]
   package var ownValues: RowwisePlan.LateValues?
-  /// Set if the searches compute values with side effects for all rows, because one of the values has a subquery.
-  package var hasEarlyEffects = false
+  package var hasLateSubquery = false
+  /// Set if values with side effects stay in the searches, because they have a volatile subquery that must run only once.
+  package var earlyEffects: Effects?
   /// The generated columns that rules read.
   package var generated: [ComputedValues.Generated] = []
   /// Set for an INSERT of MySQL's dialect. Its rules get the rows that it has computed, with their AUTO_INCREMENT values.

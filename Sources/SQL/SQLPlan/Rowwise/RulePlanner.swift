@@ -53,10 +53,13 @@ struct RulePlanner {
     let hasFormerRule = rules.contains { attachment in
       attachment.rule.map { analyzer.planner.image.isFormerRule(attachment.id, $0) } == true
     }
-    let hasSubquery = volatile.contains { given.values[$0]?.hasSubquery == true }
-    let testedFirst = hasFormerRule || hasSubquery ? [] : rules.filter { $0.rule?.condition.isEmpty == false }
+    let volatileValues = volatile.compactMap { given.values[$0] }
+    let areEarly = volatileValues.contains(where: hasPartThatRunsOnce)
+    let testedFirst = hasFormerRule || areEarly ? [] : rules.filter { $0.rule?.condition.isEmpty == false }
     func values(of columns: some Sequence<Int>) throws(SQLError) -> RowwisePlan.LateValues? {
       let late = given.values.filter { volatile.contains($0.key) && columns.contains($0.key) }
+      let foundHiddenRows = exchange(&rows.findsHiddenRows, with: true)
+      defer { rows.findsHiddenRows = foundHiddenRows }
       return late.isEmpty ? nil : try rows.lateValues(late.sorted { $0.key < $1.key })
     }
     // This also adds the operands of all volatile values to the searches.
@@ -81,12 +84,38 @@ struct RulePlanner {
       if attachment.rule?.kind.contains(.instead) == true { plan.ownValues = allValues }
     }
     for column in plan.ownValues?.columns ?? [] { action.values[column] = rows.row[column] }
-    plan.hasEarlyEffects =
-      hasSubquery && analyzer.mysql == nil
-      && !(analyzer.dependencies.advancedSequences.isEmpty && analyzer.dependencies.volatileRoutines.isEmpty)
+    plan.hasLateSubquery = allValues != nil && volatileValues.contains(where: \.hasSubquery)
+    if areEarly { plan.earlyEffects = effects(of: volatileValues) }
     // The statement does not search a view that has rules.
-    plan.repeatsSearch = plan.commands.count > (rows.target.isView ? 1 : 0) && !hasFormerRule
+    plan.repeatsSearch = plan.commands.count > (rows.target.isView ? 1 : 0) && !hasFormerRule || plan.hasLateSubquery
     return plan
+  }
+
+  /// Whether it is a volatile subquery that names no outer column.
+  private func runsOnce(_ part: TypedExpression) -> Bool {
+    guard case .subquery(let subquery) = part else { return false }
+    return subquery.query.isVolatile(analyzer.rangeTable)
+      && QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty
+  }
+
+  /// A query for each row would repeat such a subquery, or a volatile query of WITH.
+  private func hasPartThatRunsOnce(_ value: TypedExpression) -> Bool {
+    guard value.hasSubquery else { return false }
+    var with = Query(Select(targets: []))
+    with.commonTables = rows.commonTables
+    var found = with.isVolatile(analyzer.rangeTable)
+    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    walker.onExpression = { if $0.contains(intoQueries: false, runsOnce) { found = true } }
+    walker.walk(Query(Select(targets: [value])))
+    return found
+  }
+
+  private func effects(of values: [TypedExpression]) -> RulePlan.Effects? {
+    let needs = analyzer.dependencies
+    guard analyzer.mysql == nil, !needs.advancedSequences.isEmpty || !needs.volatileRoutines.isEmpty else { return nil }
+    var rangeTable = analyzer.rangeTable
+    let rest = values.map { rangeTable.replace(in: $0) { runsOnce($0) ? .constant(.null, $0.type) : nil } }
+    return rest.contains(where: \.isVolatile) ? .forEachRow : .once
   }
 
   private func plan(

@@ -24,7 +24,7 @@ import Testing
     #expect(try await cluster.query("select literal = called from t") == [["t"]])
   }
 
-  @Test func `Values that PostgreSQL would compute less often cause one warning`() async throws {
+  @Test func `A literal that reads the clock in a kept plan causes one warning`() async throws {
     let cluster = try await SQLCluster()
     let cases: [(sql: String, warnings: Int)] = [
       ("create table t (id serial, day date)", 0), ("select 'today'::date", 0),
@@ -34,13 +34,23 @@ import Testing
       ("select f(), f()", 1), ("select f()", 0),
       ("create procedure g() language plpgsql as $$ begin update t set day = 'tomorrow'; end $$", 0),
       ("call g()", 1), ("do $$ begin update t set day = 'today'; end $$", 0),
-      ("create rule r as on update to t where old.id = 1 do instead nothing", 0),
-      ("update t set id = nextval('t_id_seq')", 0), ("update t set id = (select nextval('t_id_seq') + id)", 1),
     ]
     for (sql, warnings) in cases {
       let known = cluster.client.notices.count
       _ = try await cluster.query(sql)
       #expect(cluster.client.notices.count - known == warnings, "\(sql)")
     }
+  }
+
+  @Test func `A rule warns if it draws a number for a row that its command leaves out`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (id serial, n int)")
+    try await cluster.run("create table trail (id int)")
+    try await cluster.run("create rule r as on insert to t do instead insert into trail select new.id where new.n > 0")
+    let known = cluster.client.notices.count
+    try await cluster.run("insert into t (n) values (1)")
+    #expect(cluster.client.notices.count == known)
+    try await cluster.run("insert into t (n) values (0)")
+    #expect(cluster.client.notices.count == known + 1)
   }
 }

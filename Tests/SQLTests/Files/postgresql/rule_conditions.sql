@@ -96,6 +96,26 @@ SELECT * FROM ticket;
 SELECT n FROM trail;
 --> [n int4]
 --> 10
+-- Subqueries see the rows from before the UPDATE. One that names no outer column runs once.
+CREATE OR REPLACE RULE r AS ON UPDATE TO seat WHERE old.id < 3 DO INSTEAD INSERT INTO trail VALUES (new.n);
+--> CREATE RULE
+UPDATE seat SET n = (SELECT nextval('turn') + 0 * id) + 100 * (SELECT count(*) FROM seat WHERE m <> 8), m = 8;
+--> UPDATE 3
+SELECT n FROM seat WHERE id > 2 UNION ALL SELECT n FROM trail;
+--> [n int4]
+--> 10
+--> 537
+--> 538
+--> 539
+--> 540
+--> 541
+UPDATE seat SET n = (SELECT nextval('turn'));
+--> UPDATE 3
+SELECT n FROM seat WHERE id > 2;
+--> [n int4]
+--> 43
+--> 43
+--> 43
 -- The rule does not fire.
 SET session_replication_role = replica;
 --> SET
@@ -103,8 +123,14 @@ UPDATE seat SET n = nextval('turn');
 --> UPDATE 5
 SELECT n FROM seat;
 --> [n int4]
---> 37
---> 38
---> 39
---> 40
---> 41
+--> 44
+--> 45
+--> 46
+--> 47
+--> 48
+RESET session_replication_role;
+--> RESET
+UPDATE seat SET n = (SELECT nextval('turn')) + nextval('turn');
+--> UPDATE 3
+-- differs: the subquery must run once, so the values of all rows would be computed
+--< ERROR 0A000: a volatile subquery in SET is not supported with the condition of rule "r"
