@@ -1,3 +1,4 @@
+-- unpartitioned: the first row of a group would depend on the hash
 CREATE TABLE word (id int PRIMARY KEY, plain varchar(9), exact varchar(9) COLLATE utf8mb4_bin, west varchar(9) CHARSET latin1, doc json, quoted varchar(9));
 --> OK
 INSERT INTO word VALUES (1, 'ab', 'ab', 'a', '"ab"', '"ab"'), (2, 'AB', 'AB', 'ä', '"AB"', '"AB"'), (3, 'Ab', 'ab', 'A', '"ab "', '"Ab"');
@@ -139,3 +140,11 @@ INSERT INTO code VALUES (1, 'a', 'a', 'A');
 SELECT small = plain a, basic = plain b, lower(basic) = plain c, basic = 'A' d, md5(basic) = upper(md5('a')) e FROM code;
 --> [a int | b int | c int | d int | e int]
 --> 1 | 1 | 1 | 0 | 1
+-- The first row of a group is in its first partition.
+CREATE TABLE ranged (id int PRIMARY KEY, plain varchar(5)) PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (3), PARTITION high VALUES LESS THAN (9));
+--> OK
+INSERT INTO ranged VALUES (1, 'ab'), (2, 'AB'), (3, 'Ab'), (4, 'aB');
+--> OK, 4 affected
+SELECT plain, min(-id) a FROM ranged GROUP BY plain ORDER BY max(id);
+--> [plain text | a int]
+--> ab | -4
