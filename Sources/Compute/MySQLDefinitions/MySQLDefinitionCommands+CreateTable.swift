@@ -204,7 +204,7 @@ extension MySQLDefinitionCommands {
     guard let source = selected.source, let declared = MySQLTable(source.table, session.image).declared(source.index),
       case let original = source.table.columns[source.index], !original.isGenerated
     else { return column }
-    (column.isNotNull, column.type.followsUpdates) = (source.isNotNull, declared.followsUpdates)
+    column.type.followsUpdates = declared.followsUpdates
     column.comment = session.image.comment(
       on: source.table.id, .column(source.table.attributeNumber(ofColumn: source.index + 1)))
     let planner = session.state.planner()

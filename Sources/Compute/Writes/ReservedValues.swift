@@ -50,9 +50,12 @@ final class ReservedValues {
   private var openValues: Set<Int64> = []
   /// The last numbered rows, each with the counter that it leaves if it fails in a value or in a key.
   private var recent: [(row: [StoredValue], afterValue: Int64, afterKey: Int64)] = []
+  var tableID: ObjectID?
   private let keptRows: Int
   /// The first generated value that `note` has seen.
   private(set) var firstWritten: Int64?
+  /// The last row's value, provided that no earlier row has used a generated one.
+  private(set) var lastOffered: Int64?
 
   /// - Parameter rowCount: 0 if it is not known.
   init(rowCount: Int, claim: SequenceCache.Claim) {
@@ -90,6 +93,7 @@ final class ReservedValues {
       blocks.used = value - 1
     }
     blocks.leavesGaps = automatic.leavesGaps
+    lastOffered = blocks.used &+ 1
     blocks.refill()
     (openRows, reuse) = (openRows + 1, automatic.reuse)
     if reuse == nil { assumeWritten() }
@@ -102,6 +106,7 @@ final class ReservedValues {
     let (before, alwaysCounts) = (blocks.counter, automatic.rowCount == 0 && automatic.leavesGaps)
     if automatic.reuse != nil { openValues.insert(value) }
     if automatic.reuse == nil || alwaysCounts { blocks.used = max(blocks.used, value) }
+    lastOffered = value
     if blocks.end > 0 { blocks.expected -= 1 }
     recent.append((row, before, alwaysCounts ? blocks.counter : before))
   }
@@ -146,7 +151,12 @@ final class ReservedValues {
   }
 
   /// The same if the statement has failed at these rows; nil if they are not among the recent ones.
-  func counter(after refused: RefusedRows?, _ error: SQLError) -> Int64? {
+  func counter(after refused: RefusedRows?, _ error: SQLError, _ image: Image) -> Int64? {
+    // REPLACE does not report the row with the NULL.
+    if refused == nil, error.sqlState == .notNullViolation, let columns = tableID.flatMap({ image.tables[$0]?.columns })
+    {
+      return recent.first { zip($0.row, columns).contains { $0.isNull && $1.isNotNull && !$1.isGenerated } }?.afterValue
+    }
     let matches = refused?.places(in: recent.map(\.row)).map { recent[$0] } ?? (recent.count == 1 ? recent : [])
     // Of the statement's rows with the same unique value, the second one fails.
     let failed = matches.prefix(error.sqlState == .uniqueViolation ? 2 : 1).last

@@ -144,7 +144,7 @@ package final class RowwiseWrite {
         } while !rest.isEmpty
       }
       if let automatic, automatic.isReturned || automatic.reuse != nil {
-        writes.note(lastKey: lastKey, outcome, automatic)
+        writes.note(lastKey: lastKey, outcome, automatic, skips: plan.conflict == nil)
       }
     }
   }

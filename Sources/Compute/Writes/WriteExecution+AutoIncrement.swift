@@ -14,6 +14,7 @@ extension WriteExecution {
     let (sequences, user) = (session.services.sequences, session.principal)
     let (id, column, reserved) = (automatic.sequence, automatic.column, reservations[automatic.sequence])
     reserved?.forgetRows()
+    reserved?.tableID = automatic.check?.tableID
     var start = 0
     while start < rows.count {
       let isOpen = automatic.needsValue(rows[start])
@@ -218,11 +219,13 @@ extension WriteExecution {
   }
 
   /// Notes the keys of the written rows for the client. A new value counts only if its row was inserted.
-  func note(lastKey: StoredValue?, _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
-    let last = lastKey?.integerValue
-    session.sequences.firstOfStatement =
-      reservations[automatic.sequence]?.firstWritten ?? (automatic.remembersExisting ? last : nil)
-    session.sequences.givenInStatement = outcome.affected > 0 ? last : nil
+  ///
+  /// - Parameter skips: true for IGNORE, which otherwise reports the value of its last row, even of a skipped one.
+  func note(lastKey: StoredValue?, _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement, skips: Bool) {
+    let (last, reserved) = (lastKey?.integerValue, reservations[automatic.sequence])
+    session.sequences.firstOfStatement = reserved?.firstWritten ?? (automatic.remembersExisting ? last : nil)
+    let given = skips ? reserved?.lastOffered : automatic.rowCount == 0 ? nil : last
+    session.sequences.givenInStatement = outcome.affected > 0 ? given : nil
   }
 }
 

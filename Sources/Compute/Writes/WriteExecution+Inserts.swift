@@ -33,7 +33,7 @@ extension WriteExecution {
     }
     guard let automatic, let keys = outcome.rows.take()?.values else { return }
     if automatic.reuse == nil { settle(automatic, writtenKeys: keys) }
-    note(lastKey: keys.last, outcome, automatic)
+    note(lastKey: keys.last, outcome, automatic, skips: plan.onConflict == .skip)
   }
 
   /// Locks a mirror table for ON CONFLICT. Otherwise the row that is in the way at one copy could be gone at the next.

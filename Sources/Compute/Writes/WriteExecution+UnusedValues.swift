@@ -31,7 +31,7 @@ extension WriteExecution {
     let counter: Int64? =
       switch numbering.rows {
       case .one(let leavesGap): leavesGap && !error.isAboutValue ? nil : 0
-      case .reserved(let reserved): reserved.counter(after: refused, error)
+      case .reserved(let reserved): reserved.counter(after: refused, error, session.image)
       }
     if let counter { session.services.sequences.giveBack(above: counter, numbering.sequence, for: numbering.claim) }
   }

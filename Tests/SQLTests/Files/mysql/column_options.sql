@@ -218,6 +218,7 @@ SELECT @n;
 --> 2
 
 -- One session gets InnoDB's values of AUTO_INCREMENT.
+-- unpartitioned: a partitioned table leaves no gaps, as in MariaDB
 CREATE TABLE counted (id int AUTO_INCREMENT PRIMARY KEY, n int CHECK (n > 0));
 --> OK
 INSERT INTO counted (n) VALUES (0);

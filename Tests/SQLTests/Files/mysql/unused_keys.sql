@@ -51,6 +51,15 @@ SELECT id, n, copies FROM book ORDER BY n;
 --> 64 | 10 | 0
 --> 65 | 11 | 0
 --> 67 | 12 | 0
+-- Without a generated value, IGNORE reports that of its last row, and the upsert of a query reports none.
+INSERT IGNORE INTO book (id, n) VALUES (70, 13), (80, 1);
+--> OK, 1 affected, id 80
+INSERT INTO book (n) SELECT 1 ON DUPLICATE KEY UPDATE copies = 9;
+--> OK, 2 affected
+REPLACE INTO book (id, n) VALUES (90, NULL), (91, 14);
+--> ERROR 1048 23000: Column 'n' cannot be null
+INSERT INTO book (n) VALUES (14);
+--> OK, 1 affected, id 72
 -- Partitions pass values on too, and leave no gaps for reserved ones.
 CREATE TABLE word (id int AUTO_INCREMENT, n int NOT NULL, hits int DEFAULT 0, PRIMARY KEY (id, n), UNIQUE (n))
   PARTITION BY HASH (n) PARTITIONS 2;
