@@ -377,7 +377,7 @@ let package = Package(
           [
             "ClusterTransactions", "Cursors", "EventLoop", "LocalSQL", "Metadata", "MySQLValues", "PlanAdmission",
             "Planning", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "ShardClient",
-            "StorageModel", "SystemCatalog", "TransactionSteps", "WriteRequests",
+            "StorageModel", "SystemCatalog", "TabletSQL", "TransactionSteps", "WriteRequests",
           ]),
         target(
           "Writes",

@@ -7,11 +7,16 @@ import SQLTypes
 import SessionCore
 import ShardClient
 import StorageModel
+import TabletSQL
 
 /// In InnoDB's snapshot, a row that the transaction has written replaces the older row with the same key. This finds the older rows that
 /// lie in another piece, because other transactions have moved or deleted them since.
 @LoopActor
 struct DisplacedRows {
+  /// The rows of a `ShardFragment.KeyList`: values by name.
+  private typealias Keys = [StoredValue: StoredValue]
+  private static let lookupRows = 1000
+
   private let reading: QueryExecution
   private let snapshot: ClusterSnapshot
   private let transaction: SessionTransaction
@@ -30,10 +35,8 @@ struct DisplacedRows {
   func hide(from groups: [[Fragment]], in requests: inout [[ShardFragment]]) async throws(AttemptFailure) {
     let tablets = groups.joined().flatMap(\.tablets)
     for table in Set(transaction.writtenPieces.pieces.values.map(\.tableID)).sorted() {
-      let read = tablets.filter { $0.tableID == table }
-      // No shard has all commits of such a piece. An unsplit table that has moved and is then written gives the same error.
-      guard !read.contains(where: \.isFormer) else { throw .failed(.movedSinceSnapshot) }
-      try await check(Set(read.map(\.tabletID)), of: table)
+      guard let definition = reading.session.image.tables[table] else { continue }
+      try await check(tablets.filter { $0.tableID == table }, of: definition)
     }
     let written = transaction.writtenPieces.pieces.values
     for request in requests.indices {
@@ -47,56 +50,93 @@ struct DisplacedRows {
   }
 
   /// Written keys are locked, so later commits displace no row. Each pair of pieces is checked once after a write.
-  private func check(_ read: Set<TabletID>, of table: ObjectID) async throws(AttemptFailure) {
-    let pairs = transaction.writtenPieces.pieces.filter { $1.tableID == table }.flatMap { id, piece in
-      read.filter { $0 != id && piece.displaced[$0] == nil }.map { (written: id, read: $0) }
+  private func check(_ read: [TabletTarget], of table: TableDefinition) async throws(AttemptFailure) {
+    let key = reading.session.image.identifyingKey(of: table)
+    let targets = Dictionary(read.map { ($0.tabletID, $0) }) { first, _ in first }
+    let former = targets.filter { $1.isFormer }
+    let pairs = transaction.writtenPieces.pieces.filter { $1.tableID == table.id }.flatMap { id, piece in
+      targets.keys.filter { ($0 != id || key == nil) && piece.displaced[$0] == nil }.map { (written: id, read: $0) }
     }
-    let removed = try await keys(.removed, in: Set(pairs.map(\.read)), of: table)
-    let written = try await keys(.written, in: Set(pairs.filter { removed[$0.read] != nil }.map(\.written)), of: table)
+    let removed = try await keys(
+      .removed, in: Set(pairs.map(\.read)).subtracting(former.keys).sorted().compactMap { targets[$0] })
+    let suspects = Set(pairs.filter { removed[$0.read] != nil || former[$0.read] != nil }.map(\.written))
+    let leaves = suspects.isEmpty ? [] : PartitionTree(table.id, image: reading.session.image).leaves
+    let written = try await keys(.written, in: leaves.filter { suspects.contains($0.tabletID) })
     for pair in pairs {
+      let own = written[pair.written] ?? [:]
+      // No shard has all commits of a piece that has moved, so its rows cannot be hidden.
+      if let piece = former[pair.read], try await mayHave(own, of: key, in: piece, table) {
+        throw .failed(.movedSinceSnapshot)
+      }
       var keys: [[UInt8]] = []
-      for value in removed[pair.read, default: []].intersection(written[pair.written] ?? []) {
-        guard case .blob(let key) = value else { throw .failed(Self.withoutKey) }
-        keys.append(key)
+      if let gone = removed[pair.read] {
+        guard own[.null] == nil else { throw .failed(Self.withoutKey) }
+        for case .blob(let name) in own.keys where gone[.blob(name)] != nil { keys.append(name) }
       }
       transaction.writtenPieces.pieces[pair.written]?.displaced[pair.read] = keys
     }
   }
 
-  /// Leaves out the pieces without any.
-  private func keys(_ list: ShardFragment.KeyList, in pieces: Set<TabletID>, of table: ObjectID)
-    async throws(AttemptFailure) -> [TabletID: Set<StoredValue>]
+  /// Looks the keys up in the snapshot.
+  private func mayHave(_ keys: Keys, of index: IndexDefinition?, in piece: TabletTarget, _ table: TableDefinition)
+    async throws(AttemptFailure) -> Bool
   {
-    guard !pieces.isEmpty else { return [:] }
-    let targets = PartitionTree(table, image: reading.session.image).leaves.filter { pieces.contains($0.tabletID) }
-    let groups = reading.grouped(
-      targets.map {
-        Fragment(shardID: $0.shardID, tablets: [$0], sql: "", parameters: [], columnCount: 1, isWrite: false)
-      })
-    let requests = groups.map { group in
-      group.map {
-        var query = ShardFragment(query: $0)
-        query.keyList = list
-        return query
-      }
+    guard let index, keys[.null] == nil else { return !keys.isEmpty }
+    let test = index.parts.map { "\(TabletSchema.keyText($0, table)) = ?" }.joined(separator: " AND ")
+    let sql = "SELECT 1 FROM \(TabletSchema.quoted(TabletSchema.tableName(piece.tabletID))) WHERE \(test)"
+    let rows = Array(keys.values)
+    for start in stride(from: 0, to: rows.count, by: Self.lookupRows) {
+      var query = ShardFragment(.query, tablets: [piece.reference], sql: sql, resultColumns: 1)
+      let batch = rows[start...].prefix(Self.lookupRows)
+      for case .blob(let values) in batch { query.parameters += values }
+      (query.parameterColumns, query.parameterRows) = (index.parts.count, batch.count)
+      if try await !answers(to: [query], on: [piece.shardID], at: snapshot).isEmpty { return true }
     }
+    return false
+  }
+
+  /// Leaves out the pieces without any.
+  private func keys(_ list: ShardFragment.KeyList, in targets: [TabletTarget])
+    async throws(AttemptFailure) -> [TabletID: Keys]
+  {
+    guard !targets.isEmpty else { return [:] }
+    let queries = targets.map {
+      var query = ShardFragment(.query, tablets: [$0.reference], sql: "", resultColumns: 2)
+      query.keyList = list
+      return query
+    }
+    // A piece's new shard cannot go back to the snapshot, but it has the transaction's own changes.
+    let moment = list == .written && snapshot.predatesRoute(of: queries) ? nil : snapshot
     // A shard must wait for the prepared transactions that have committed elsewhere.
-    let readers = try await transaction.reading(newest: true) { () async throws(AttemptFailure) in
-      try await reading.readers(requests, on: groups.map { $0[0].shardID }, at: snapshot, scope)
+    let found = try await transaction.reading(newest: true) { () async throws(AttemptFailure) in
+      try await answers(to: queries, on: targets.map(\.shardID), at: moment)
     }
+    return found.mapValues { values in
+      Keys(stride(from: 0, to: values.count, by: 2).map { (values[$0], values[$0 + 1]) }) { first, _ in first }
+    }
+  }
+
+  /// The values that each query returns, by its tablet.
+  private func answers(to queries: [ShardFragment], on shards: [ShardID], at snapshot: ClusterSnapshot?)
+    async throws(AttemptFailure) -> [TabletID: [StoredValue]]
+  {
+    let asked = Set(shards).sorted()
+    let requests = asked.map { shard in zip(queries, shards).filter { $1 == shard }.map(\.0) }
+    let readers = try await reading.readers(requests, on: asked, at: snapshot, scope)
     defer { for reader in readers { reader.close() } }
     return try await failingAsync { () throws(SQLError) in
-      var keys: [TabletID: Set<StoredValue>] = [:]
-      for (reader, group) in zip(readers, groups) {
+      var found: [TabletID: [StoredValue]] = [:]
+      for (reader, request) in zip(readers, requests) {
         while let rows = try await reader.next() {
-          keys[group[rows.fragment].tablets[0].tabletID, default: []].formUnion(try rows.batch(columnCount: 1).values)
+          let query = request[rows.fragment]
+          found[query.tablets[0].id, default: []] += try rows.batch(columnCount: query.resultColumns).values
         }
       }
-      return keys
+      return found.filter { !$1.isEmpty }
     }
   }
 
   private static let withoutKey = SQLError(
-    .serializationFailure, "a row that this transaction has written was moved to another piece after its snapshot",
+    .serializationFailure, "a row that this transaction has written was moved after its snapshot",
     hint: "Retry the transaction, or give the table a primary key.")
 }

@@ -27,7 +27,11 @@ extension RowwiseWrite {
       (shifts, keyHolders) = (ShiftOrder(plan.table, session.image), (found, isGrouped ? .update : [.update, .delete]))
     }
     defer { (shifts, keyHolders) = (nil, nil) }
-    if plan.reinsertsRows, subscribersNeedUpdates, mayReinsert {
+    // InnoDB's snapshot cannot follow a reinserted row that has no key.
+    if plan.reinsertsRows,
+      subscribersNeedUpdates || session.dialect.writesNewestRows && session.image.identifyingKey(of: plan.table) == nil,
+      mayReinsert
+    {
       try await noteHeldKeys()
       reinsertsOnlySwaps = found.rowCount == 1 || shifts?.knowsAllKeys == true
     }

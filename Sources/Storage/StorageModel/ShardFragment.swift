@@ -56,7 +56,7 @@ package struct ShardFragment: Sendable, Equatable {
     package var inserts: Bool { self == .insert || self == .insertOrSkip || self == .upsert }
   }
 
-  /// Keys of a tablet's rows, as blobs. For rows without a key, texts name the commits that may have moved them.
+  /// Keys of a tablet's rows, each as two blobs: its name and its encoded values. NULLs stand for a moved row whose key is unknown.
   package enum KeyList: Sendable {
     /// The keys that commits after the snapshot have removed.
     case removed

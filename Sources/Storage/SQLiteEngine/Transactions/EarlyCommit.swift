@@ -25,9 +25,9 @@ struct EarlyCommit {
   func show(preparedAt index: UInt64) {
     for changeset in changesets {
       guard let history = try? engine.history(of: changeset.tabletID) else { continue }
-      let movedRows = transaction.views[history.tablet]?.movedRows ?? [:]
+      let view = transaction.views[history.tablet]
       let fork = transaction.views[history.tablet]?.forkAfterCommit(history)
-      engine.history.addAhead(changeset, of: transaction.id, preparedAt: index, to: history, movedRows: movedRows)
+      engine.history.addAhead(changeset, of: transaction.id, preparedAt: index, to: history, view: view)
       history.shownFork = fork
     }
     engine.endViews(of: transaction)

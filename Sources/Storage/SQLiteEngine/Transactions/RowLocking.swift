@@ -10,7 +10,13 @@ import TabletSQL
 final class RowLocking: Sendable {
   typealias Row = TabletLocks.Row
   typealias RowKey = TabletLocks.RowKey
-  typealias Identity = (kind: ChangeFormat.Kind, name: Int, old: RowKey?, new: RowKey?)
+  typealias Identity = (kind: ChangeFormat.Kind, name: Int, old: Key?, new: Key?)
+
+  /// What identifies a row in any piece. Equal keys have one name. The values are encoded like a row.
+  struct Key: Equatable {
+    var name: RowKey
+    var values: [UInt8]
+  }
 
   /// The places of a change's values. A caller that keeps it saves two allocations for each changeset.
   final class Places {
@@ -135,10 +141,11 @@ final class RowLocking: Sendable {
     let index = uniqueIndexes.first { $0.id == indexName.flatMap(TabletSchema.indexID) }
     var found: [Identity] = []
     try Self.read(changeset) { kind, bytes, first, new in
-      func identity(_ row: [Range<Int>]) -> RowKey? {
+      func identity(_ row: [Range<Int>]) -> Key? {
         guard (index?.inputs ?? key).allSatisfy(row.indices.contains) else { return nil }
-        if let index { return name(of: index, row, bytes) }
-        return hasHiddenKey ? nil : key.flatMap { bytes[row[$0]] }
+        let values = (index?.columns ?? key).flatMap { bytes[row[$0]] }
+        if let index { return name(of: index, row, bytes).map { Key(name: $0, values: values) } }
+        return hasHiddenKey ? nil : Key(name: values, values: values)
       }
       let last =
         kind == .update ? zip(first, new).map { bytes[$1.lowerBound] == ChangeFormat.unchangedTag ? $0 : $1 } : first

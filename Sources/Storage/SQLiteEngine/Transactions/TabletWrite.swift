@@ -165,6 +165,7 @@ struct TabletWrite {
         try await waitForCause(of: failure, in: fragment, session)
         continue
       }
+      if fragment.movesRows, written.footprint.inserts { view.mayReinsert = true }
       if fragment.movesRows { written.countInsertsAsUpdates() }
       var (areAsRun, lastGap) = (true, 0)
       let checks = engine.hasLockedWhole(tablet, transaction) ? [] : Check.allCases

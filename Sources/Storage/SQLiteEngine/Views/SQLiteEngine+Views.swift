@@ -58,7 +58,7 @@ extension SQLiteEngine {
       for changeset in entry.changesets where tablets[changeset.tabletID] != nil {
         if let name, history[changeset.tabletID]?.catchUp(with: name) == true { continue }
         history.add(
-          changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [:] },
+          changeset, of: entry.index, by: transaction,
           alterations[entry.index]?[changeset.tabletID])
       }
     }

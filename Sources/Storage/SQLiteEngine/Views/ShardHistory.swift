@@ -88,24 +88,28 @@ final class ShardHistory {
   /// Notes what an entry has changed in a tablet. It becomes visible with `publish`, which must follow in the same turn.
   ///
   /// - Parameters:
-  ///   - movedRows: see `TabletHistory.Commit`; nil: the transaction has not run here.
+  ///   - transaction: nil if it has not run here.
   ///   - alteration: for a changeset with definitions, unless the file had it already or it is damaged.
-  func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: [Int: RowMove]?, _ alteration: Alteration?) {
+  func add(
+    _ changeset: TabletChangeset, of entry: UInt64, by transaction: EngineTransaction?, _ alteration: Alteration?
+  ) {
     let tablet = changeset.tabletID
     let history = history(of: tablet, index: entry - 1)
     forgetDeparting(tablet)
-    let moment = nextMoment(changeset, entry, history, isOwn: movedRows != nil && changeset.preparedMicroseconds == 0)
+    let moment = nextMoment(changeset, entry, history, isOwn: transaction != nil && changeset.preparedMicroseconds == 0)
     // In a replay, the file may have the entry already.
     guard history.index < entry else { return history.addUnknown(at: moment) }
     let alteration = changeset.definitions.isEmpty ? nil : alteration ?? Alteration(rows: [changeset.bytes])
     // Old values that older versions have logged may be wrong. Those entries have no timestamps.
-    let isKept = movedRows != nil || (oldestOfLeader != nil || retention.seconds > 0) && changeset.timestamp != .zero
+    let isKept = transaction != nil || (oldestOfLeader != nil || retention.seconds > 0) && changeset.timestamp != .zero
     for changes in alteration?.rows ?? [changeset.bytes] {
       guard isKept else {
         history.addUnknown(at: moment)
         break
       }
-      history.add(changes, at: moment, movedRows: movedRows ?? [:])
+      let view = transaction?.views[tablet]
+      history.add(
+        changes, at: moment, movedRows: view?.movedRows ?? [:], mayReinsert: view?.mayReinsert ?? (transaction == nil))
       withCommits.insert(tablet)
       addedBytes += changes.count
     }
@@ -115,9 +119,11 @@ final class ShardHistory {
   /// Notes a commit that is visible from now on, although its entry is still to come.
   func addAhead(
     _ changeset: TabletChangeset, of transaction: TransactionName, preparedAt entry: UInt64, to history: TabletHistory,
-    movedRows: [Int: RowMove]
+    view: TabletView?
   ) {
-    history.add(changeset.bytes, at: nextMoment(changeset, entry, history, isOwn: false), movedRows: movedRows)
+    history.add(
+      changeset.bytes, at: nextMoment(changeset, entry, history, isOwn: false), movedRows: view?.movedRows ?? [:],
+      mayReinsert: view?.mayReinsert ?? true)
     history.ahead.append((transaction, changeset.bytes))
     withCommits.insert(history.tablet)
     addedBytes += changeset.bytes.count

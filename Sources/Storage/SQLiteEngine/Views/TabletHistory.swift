@@ -49,6 +49,8 @@ final class TabletHistory {
     let changes: LargeBytes
     /// The rows that it has deleted because they went to another tablet, by `Row.name`.
     let movedRows: [Int: RowMove]
+    /// Whether some of its inserts may stem from an UPDATE, which has deleted those rows here or in another tablet.
+    let mayReinsert: Bool
     fileprivate let appliedAt = Loop.roughlyNow
     /// Read from the changes when they are first needed.
     var rows: ChangedRows?
@@ -60,8 +62,11 @@ final class TabletHistory {
     fileprivate var totalBytes: Int { changes.count + Self.overheadBytes }
     private static let overheadBytes = 256
 
-    fileprivate init(_ moment: Moment, highest: Moment, _ changes: LargeBytes, movedRows: [Int: RowMove]) {
+    fileprivate init(
+      _ moment: Moment, highest: Moment, _ changes: LargeBytes, movedRows: [Int: RowMove], mayReinsert: Bool
+    ) {
       (self.moment, self.highest, self.changes, self.movedRows) = (moment, highest, changes, movedRows)
+      self.mayReinsert = mayReinsert
       sizeBytes = changes.memoryBytes + Self.overheadBytes
     }
   }
@@ -164,10 +169,10 @@ final class TabletHistory {
 
   // MARK: Entries
 
-  func add(_ changes: LargeBytes, at moment: Moment, movedRows: [Int: RowMove]) {
+  func add(_ changes: LargeBytes, at moment: Moment, movedRows: [Int: RowMove], mayReinsert: Bool) {
     (last, shownFork) = (last.joined(moment), nil)
     if !movedRows.isEmpty { lastMove = lastMove.joined(moment) }
-    let commit = Commit(moment, highest: last, changes, movedRows: movedRows)
+    let commit = Commit(moment, highest: last, changes, movedRows: movedRows, mayReinsert: mayReinsert)
     commits.append(commit)
     sizeBytes += commit.sizeBytes
     totalBytes += commit.totalBytes

@@ -83,6 +83,7 @@ final class TabletView {
   var hasOnlyPrimaryKey = false
   /// See `TabletHistory.Commit`.
   var movedRows: [Int: RowMove] = [:]
+  var mayReinsert = false
   /// What was changed after a snapshot, by the commits up to a sequence number.
   var later: (snapshot: Moment, sequence: UInt64, rows: ChangedRows)?
   private var newest: Cache?
