@@ -168,14 +168,16 @@ package final class SequenceCache {
   }
 
   /// The same for the values that a session has taken, in their order: the last ones that have no gap between them.
-  package func giveBack(taken values: [Int64], _ id: ObjectID) {
-    guard var range = ranges[id], waiting[id] == nil else { return }
+  /// Returns whether those are all.
+  package func giveBack(taken values: [Int64], _ id: ObjectID) -> Bool {
+    guard var range = ranges[id], waiting[id] == nil else { return false }
     var expected = range.last &- range.remaining &* range.increment
     for value in values.reversed() {
-      guard value == expected else { break }
+      guard value == expected else { return false }
       (range.next, range.remaining, expected) = (value, range.remaining + 1, value &- range.increment)
       ranges[id] = range
     }
+    return true
   }
 
   /// Identifies the outage of the log during which values come from expired ranges; nil if there is none.

@@ -29,9 +29,8 @@ package final class PreparedCommand: ParsedStatement {
   @LoopActor package var preparedMicroseconds: Int64 = 0
   /// How long its planning has waited for table locks. That time counts for its first run.
   @LoopActor package var lockWaitMilliseconds = 0.0
-  /// For a `ClockLiteral`: the time that PostgreSQL would have read, and whether the client has been warned.
-  @LoopActor package var firstClockMicroseconds: Int64?
-  @LoopActor package var hasWarnedOfClock = false
+  /// The session's `endedTransactions` when the client prepared it; nil after the warning of a `ClockLiteral`.
+  @LoopActor package var preparedInTransaction: Int?
   /// Of its present plan.
   @LoopActor package internal(set) var workload: WorkloadTallies.Tally?
   /// The catalog and the session's context in which the plan was last found to be valid.

@@ -304,6 +304,8 @@ extension QueryExecution {
       reading.shared = try await failingAsync { () throws(SQLError) in
         try await engine.transactions.snapshot(of: leavesSnapshot ? nil : searchSnapshot, scope)
       }
+      let effects = LastingEffects(session)
+      defer { effects.end() }
       if let rows = try await reading.readAndLock(
         query, plan, locks, held: &held, write: tries.isFirst ? write : nil, scope)
       {
@@ -317,6 +319,8 @@ extension QueryExecution {
       if tries.isFirst { heldAtFirst = held }
       scope.forgetSnapshot()
       try await failingAsync(start.restore)
+      // PostgreSQL too draws a second value for a row that has changed, but not for the other rows.
+      effects.prepareRerun(givesBackValues: false)
     }
   }
 

@@ -40,9 +40,8 @@ package struct PipelinedWrites {
     runner.transactions.beginStatement(isLast: false)
     guard let transaction = session.transaction else { return nil }
     let (start, savepoint) = (AttemptStart(session), runner.transactions.setSavepoint(in: transaction))
-    let sequences = session.sequences
-    session.sequences.taken = [:]
-    defer { session.sequences.taken = nil }
+    let effects = LastingEffects(session)
+    defer { effects.end() }
     var outcome: WriteOutcome?
     do { outcome = try await write(runs, scope) } catch {
       try scope.check()
@@ -57,9 +56,7 @@ package struct PipelinedWrites {
       outcome = nil
       try await runner.transactions.rollBack(transaction, to: savepoint)
       try await start.restore()
-      for (id, values) in exchange(&session.sequences, with: sequences).taken ?? [:] {
-        session.services.sequences.giveBack(taken: values, id)
-      }
+      effects.giveBackValues()
     }
     transaction.machine.release(savepoint)
     return outcome

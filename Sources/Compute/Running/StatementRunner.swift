@@ -209,6 +209,8 @@ package final class StatementRunner {
         scope.searchSnapshot = scope.sharedSnapshot(isNeeded: true)
         scope.searchSnapshot?.snapshot = nil
       }
+      let effects = LastingEffects(session)
+      defer { effects.end() }
       do { return try await body() } catch {
         guard case .failed(let failure) = error,
           sharesSnapshot && failure.cause == .searchLeftSnapshot || followsRows && failure.isAboutMovedRow
@@ -220,6 +222,7 @@ package final class StatementRunner {
         try await transactions.rollBack(transaction, to: savepoint)
         try await start.restore()
       }
+      effects.prepareRerun(givesBackValues: true)
     }
   }
 

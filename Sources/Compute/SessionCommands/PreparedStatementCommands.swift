@@ -61,7 +61,7 @@ package struct PreparedStatementCommands {
     }
     runner.plans.prepared[name] = try await runner.plans.inner(inner, text: text, declaredTypes: oids)
     runner.plans.prepared[name]?.preparedMicroseconds = session.statementMicroseconds
-    runner.plans.prepared[name]?.firstClockMicroseconds = session.transactionMicroseconds
+    runner.plans.prepared[name]?.preparedInTransaction = session.endedTransactions
   }
 
   private func execute(

@@ -23,8 +23,10 @@ package struct RoutineState {
   /// Counts what must not happen a second time when a statement is planned again.
   package var effects = 0
   package var lastCursor = 0
-  /// The routines that have caused the warning of a `ClockLiteral`.
-  var warnedOfClock: Set<ObjectID> = []
+  /// The number of notices that routines have raised.
+  package var notices = 0
+  /// The routines and tables that have caused a warning which a session gets only once.
+  package var warnedObjects: Set<ObjectID> = []
   /// For the program whose statement is running.
   package var outputs: [FunctionOutput] = []
   /// The rows that statements of routines have changed so far.

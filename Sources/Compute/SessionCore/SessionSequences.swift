@@ -14,8 +14,8 @@ package struct SessionSequences {
   package var givenInStatement: Int64?
   /// The highest used value of each AUTO_INCREMENT counter that must outlive a rollback of its temporary table.
   package var keptCounters: [ObjectID: Int64] = [:]
-  /// Set while a batch of writes runs: the results of nextval.
-  package var taken: [ObjectID: [Int64]]?
+  /// Set while `LastingEffects` watches: the results of nextval.
+  var taken: [(sequence: ObjectID, value: Int64)]?
   /// The last `SequenceCache.currentOutage` of which the client was warned.
   fileprivate var reportedOutage: UInt64?
 
@@ -25,7 +25,7 @@ package struct SessionSequences {
   package mutating func gave(_ value: Int64, _ id: ObjectID) {
     values[id] = value
     last = id
-    taken?[id, default: []].append(value)
+    taken?.append((id, value))
     used(value, id)
   }
 

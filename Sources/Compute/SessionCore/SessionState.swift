@@ -86,6 +86,8 @@ package final class SessionState: CatalogUser {
   private var conversionIndex: UInt64?
   private var conversionVersion: UInt64 = 0
 
+  /// Grows with the end of each transaction, also of one that has only prepared statements.
+  package var endedTransactions = 0
   /// The current transaction, implicit or a block.
   package var transaction: SessionTransaction? {
     didSet {

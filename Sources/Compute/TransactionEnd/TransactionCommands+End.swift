@@ -111,6 +111,7 @@ extension TransactionCommands {
     if commit == nil { transactions.rollback(transaction) }
     transactions.rollback(transaction, on: transaction.end(with: commit ?? .nothing))
     session.transaction = nil
+    session.endedTransactions += 1
     cursors.transactionEnded(isCommitted: commit != nil)
     if !has(.tableLocks, transaction) { session.tableLocks.releaseSoon() }
     // Assigning settings discards cached session state, so this is skipped if nothing can change.

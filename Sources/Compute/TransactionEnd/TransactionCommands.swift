@@ -108,6 +108,7 @@ package final class TransactionCommands {
 
   /// The same if nothing has to be waited for. false: nothing was done.
   package func commitsAtOnce() -> Bool {
+    if session.transaction == nil { session.endedTransactions += 1 }
     guard let implicit = session.transaction, !implicit.isBlock else { return true }
     guard directCommit(of: implicit) == .nothing else { return false }
     release(implicit, after: .nothing)

@@ -182,6 +182,7 @@ package final class RowwiseWrite {
       if let insertion = plan.insertion { try await writes.lockMirror(insertion, scope) }
       return
     }
+    if plan.isStepwise { warnOfExtraLocks(by: search) }
     if firings.contains(where: { !$0.triggers.isEmpty }), let rows = try await fire(firings, before: search) {
       return found = rows
     }

@@ -81,6 +81,7 @@ struct RoutineRequests {
     let host = session.state.dialect.programHost
     switch request {
     case .notice(let level, let fields):
+      session.state.routines.notices += 1
       session.report(SQLNotice(severity: Severity(rawValue: level.uppercased()) ?? .notice, fields: fields))
       if await session.state.client?.flushAndDrain() == false { scope.cancellation.cancel() }
     case .warnOfClock(let literal, let routine): session.state.warn(of: literal, inRoutine: routine)

@@ -103,7 +103,7 @@ package final class ComputeSession: SessionBackend {
     if !state.isServed, transaction == nil { try await state.awaitEpoch() }
     defer { tieLocksToTransaction() }
     let command: PreparedCommand = try await plans.command(sql, declaredTypes: parameterTypes)
-    command.preparedMicroseconds = services.now
+    (command.preparedMicroseconds, command.preparedInTransaction) = (services.now, state.endedTransactions)
     return command
   }
 

@@ -38,6 +38,33 @@ import Testing
     for (sql, warnings) in cases {
       let known = cluster.client.notices.count
       _ = try await cluster.query(sql)
+      #expect(cluster.session.commitsAtOnce())
+      #expect(cluster.client.notices.count - known == warnings, "\(sql)")
+    }
+  }
+
+  @Test(arguments: [false, true])
+  func `The literal now warns only if a Sync has followed its Parse`(syncs: Bool) async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (at timestamptz)")
+    let known = cluster.client.notices.count
+    let insert = try await cluster.session.parse("insert into t values ('now')", parameterTypes: [])
+    if syncs { #expect(cluster.session.commitsAtOnce()) }
+    _ = try await cluster.session.execute(insert, parameters: [], endsTransaction: true)
+    #expect(cluster.client.notices.count - known == (syncs ? 1 : 0))
+  }
+
+  @Test func `A condition that is tested after locking warns once, even without rows`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (n int)")
+    try await cluster.run("create function total() returns bigint language sql as 'select sum(n) from t'")
+    try await cluster.run("create function one() returns int language plpgsql as 'begin return 1; end'")
+    for (sql, warnings) in [
+      ("update t set n = total()", 0), ("delete from t where n = one()", 0),
+      ("delete from t where n = total()", 1), ("delete from t where n = total()", 0),
+    ] {
+      let known = cluster.client.notices.count
+      try await cluster.run(sql)
       #expect(cluster.client.notices.count - known == warnings, "\(sql)")
     }
   }

@@ -187,6 +187,29 @@ COMMIT;
 -- differs: after the wait, the whole statement runs again on a later snapshot
 --< [first int8 | second int8 | v int4]
 --< 202 | 202 | 101
+-- The second run leaves no trace of the first: one row, with the first number.
+CREATE TABLE trail (id serial PRIMARY KEY, seen bigint);
+--> CREATE TABLE
+-- session: other
+BEGIN;
+--> BEGIN
+UPDATE t SET v = 100 WHERE id = 2;
+--> UPDATE 1
+-- session: main
+WITH a AS (INSERT INTO trail (seen) SELECT sum(v) FROM other RETURNING id)
+  UPDATE t SET v = t.v + a.id FROM other, a WHERE other.id = t.id RETURNING t.v;
+--> waits
+-- session: other
+COMMIT;
+--> COMMIT
+-- session: main
+\answer
+--> [v int4]
+--> 101
+--> UPDATE 1
+SELECT id, seen, nextval('trail_id_seq') FROM trail;
+--> [id int4 | seen int8 | nextval int8]
+--> 1 | 202 | 2
 -- More rows than one slice.
 CREATE TABLE many (id int PRIMARY KEY, v int);
 --> CREATE TABLE
