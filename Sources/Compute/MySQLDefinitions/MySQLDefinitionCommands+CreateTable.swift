@@ -190,6 +190,7 @@ extension MySQLDefinitionCommands {
     var type =
       result.origin(in: session.image).map { $0.type($1) }
       ?? result.declaredType ?? MySQLType(showing: result.type)
+    if let kept = selected.keptType { (type.name, type.length, type.labels) = (kept.name, kept.length, kept.labels) }
     // A computed double has a scale, but no length.
     if let scale = type.scale, type.length == nil { type.length = 17 + scale }
     type.followsUpdates = false

@@ -10,7 +10,8 @@ import SQLTypes
 
 // MySQL's views know their tables by name. The catalog's views know them by id, and follow a table that is renamed.
 extension MySQLDefinitionCommands {
-  func create(_ written: CreateViewStatement, definer: String?, isInvoker: Bool?, isAlter: Bool) async throws(SQLError)
+  func create(_ written: CreateViewStatement, definer: String?, isInvoker: Bool?, isTemptable: Bool?, isAlter: Bool)
+    async throws(SQLError)
   {
     let (image, schema) = (session.image, try session.catalog.allowedSchema(written.name))
     try check(.view, in: schema)
@@ -26,7 +27,8 @@ extension MySQLDefinitionCommands {
     view.query.viewCollation = 0
     if image.featureLevel >= FeatureLevel.mysqlViews {
       let collation = try MySQLCollation.named(backend.variables.text("collation_connection"))
-      view.queryText = MySQLParser.marking(view: view.queryText, with: collation)
+      view.queryText = MySQLParser.marking(
+        view: view.queryText, with: collation, isTemptable: isTemptable ?? kept?.isTemptable ?? false)
       view.query.viewCollation = UInt16(collation.number)
     }
     if isInvoker ?? (image.properties(of: kept?.id).option("security_invoker") == "true") {

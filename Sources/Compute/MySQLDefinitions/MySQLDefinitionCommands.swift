@@ -90,9 +90,9 @@ struct MySQLDefinitionCommands {
     case .dropTables(let names, let ifExists, let isTemporary):
       try await dropTables(names.map(backend.catalogName), ifExists: ifExists, isTemporary: isTemporary)
     case .truncate(let name): try await truncate(backend.catalogName(name))
-    case .createView(let view, let ifNotExists, let definer, let isInvoker, let isAlter):
+    case .createView(let view, let ifNotExists, let definer, let isInvoker, let isTemptable, let isAlter):
       if ifNotExists, try session.catalog.optionalRelation(view.name) != nil { return }
-      try await create(view, definer: definer, isInvoker: isInvoker, isAlter: isAlter)
+      try await create(view, definer: definer, isInvoker: isInvoker, isTemptable: isTemptable, isAlter: isAlter)
     case .dropViews(let names, let ifExists):
       try await drop(.view, named: names, ifExists: ifExists) { if case .view = $0 { true } else { false } }
     case .createProgram(let program, let orReplace, let ifNotExists):

@@ -259,7 +259,7 @@ struct MySQLShow {
       isRenamed ? " (" + view.columns.map { MySQLQuoting.name($0.name) }.joined(separator: ", ") + ")" : ""
     let query = MySQLScript.shown(view: view.query, in: schema == backend.variables.database ? schema : nil)
     let text =
-      "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(security) "
+      "CREATE ALGORITHM=\(view.mysqlAlgorithm) DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY \(security) "
       + "VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
       + (check.map { " WITH \($0.uppercased()) CHECK OPTION" } ?? "")
     try await backend.send(

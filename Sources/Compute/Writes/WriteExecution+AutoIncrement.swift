@@ -27,7 +27,7 @@ extension WriteExecution {
         try await advance(id, past: values.max() ?? 0, for: reserved?.claim)
         for place in run { reserved?.pass(rows[place], automatic) }
         if automatic.announcesExplicitValues { try await announce(values, of: id) }
-        session.sequences.givenInStatement = rows[start - 1][column].integerValue
+        if automatic.reportsExplicitValue { session.sequences.givenInStatement = rows[start - 1][column].integerValue }
         continue
       }
       if let check = automatic.check,
@@ -225,7 +225,7 @@ extension WriteExecution {
     let (last, reserved) = (lastKey?.integerValue, reservations[automatic.sequence])
     session.sequences.firstOfStatement = reserved?.firstWritten ?? (automatic.remembersExisting ? last : nil)
     let given = skips ? reserved?.lastOffered : automatic.rowCount == 0 ? nil : last
-    session.sequences.givenInStatement = outcome.affected > 0 ? given : nil
+    session.sequences.givenInStatement = outcome.affected > 0 && automatic.reportsExplicitValue ? given : nil
   }
 }
 

@@ -12,8 +12,9 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
   case renameTables(from: [RelationName], to: [RelationName])
   case dropTables([RelationName], ifExists: Bool, isTemporary: Bool)
   case truncate(RelationName)
-  /// The empty definer is CURRENT_USER. ALTER VIEW keeps the definer and the SQL SECURITY that it does not name.
-  case createView(CreateViewStatement, ifNotExists: Bool, definer: String?, isInvoker: Bool?, isAlter: Bool)
+  /// The empty definer is CURRENT_USER. ALTER VIEW keeps the ALGORITHM, the definer and the SQL SECURITY that it does not name.
+  case createView(
+    CreateViewStatement, ifNotExists: Bool, definer: String?, isInvoker: Bool?, isTemptable: Bool?, isAlter: Bool)
   case dropViews([RelationName], ifExists: Bool)
   case createProgram(MySQLProgram, orReplace: Bool, ifNotExists: Bool)
   case alterProgram(MySQLProgram)

@@ -12,7 +12,7 @@ extension MySQLParser {
       return .truncate(try relation())
     }
     let orReplace = take("or", "replace")
-    if take("algorithm", "=") { _ = try word() }
+    let isTemptable = take("algorithm", "=") ? try word().lowercased() == "temptable" : nil
     let hasDefiner = take("definer", "=")
     let definer = hasDefiner ? try userName() : nil
     let isInvoker = take("sql", "security") ? try word().lowercased() == "invoker" : nil
@@ -69,7 +69,8 @@ extension MySQLParser {
     case ("create", "view"), ("alter", "view"):
       return .createView(
         try view(orReplace: orReplace || verb == "alter", isNew: verb == "create"), ifNotExists: isOptional,
-        definer: hasDefiner ? definer ?? "" : nil, isInvoker: isInvoker, isAlter: verb == "alter")
+        definer: hasDefiner ? definer ?? "" : nil, isInvoker: isInvoker, isTemptable: isTemptable,
+        isAlter: verb == "alter")
     case ("create", "database"):
       return .createDatabase(try name(of: .database, isNew: true), ifNotExists: isOptional, try .init(&self))
     case ("alter", "database"):

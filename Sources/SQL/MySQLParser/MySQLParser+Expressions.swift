@@ -312,6 +312,12 @@ extension MySQLParser {
     if value.type == .numeric, let digits = value.value.textValue, Int64(digits) != nil {
       return .call("_value", .constant(.decimal(digits + "."), location: -1))
     }
+    // A new column for one of these is NOT NULL, like that for a literal.
+    if isInTableQuery,
+      ["connection_id()", "last_insert_id()", "found_rows()", "row_count()", "version()"].contains(name)
+    {
+      return .call("coalesce", Expression(keepingSign: value))
+    }
     // Not a bare literal, which ORDER BY would take for a position.
     return .call("_value", Expression(keepingSign: value))
   }

@@ -110,8 +110,17 @@ package struct MySQLParser {
     (text.hasPrefix(pipesMark) ? pipesMark : viewMark).count + (hasJoinsMark(text) ? joinsMark.count : 0)
   }
 
-  package static func marking(view text: String, with collation: MySQLCollation) -> String {
-    "\(text.prefix(endOfMarks(text)))\(collationMark)\(collation.name)*/ \(text.dropFirst(endOfMarks(text)))"
+  /// Follows the collation's mark in a view with ALGORITHM=TEMPTABLE.
+  private static let temptableMark = "/*temptable*/ "
+
+  package static func marking(view text: String, with collation: MySQLCollation, isTemptable: Bool) -> String {
+    let marks = "\(collationMark)\(collation.name)*/ \(isTemptable ? temptableMark : "")"
+    return "\(text.prefix(endOfMarks(text)))\(marks)\(text.dropFirst(endOfMarks(text)))"
+  }
+
+  package static func isTemptable(view text: String) -> Bool {
+    guard let name = collation(ofView: text)?.name else { return false }
+    return text.dropFirst(endOfMarks(text)).hasPrefix("\(collationMark)\(name)*/ \(temptableMark)")
   }
 
   /// nil for a view from before `FeatureLevel.mysqlViews`, or of PostgreSQL's dialect.

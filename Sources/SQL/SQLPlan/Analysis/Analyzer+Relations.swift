@@ -183,9 +183,8 @@ extension Analyzer {
       throw failure(.internalError, "view \"\(view.name)\" cannot be read", at: location)
     }
     var query = try analyzeQuery(select, parent: Scope(parent: nil))
-    for (index, column) in view.columns.enumerated() where index < query.columns.count {
-      query.columns[index].name = column.name
-    }
+    for (index, column) in zip(query.columns.indices, view.columns) { query.columns[index].name = column.name }
+    query.isTemptable = view.isTemptable
     let isBarrier = appliesPolicies && planner.image.properties(of: view.id).option("security_barrier") == "true"
     return isBarrier ? addBarrier(query, name: name) : rangeTable.add(query, name: name)
   }

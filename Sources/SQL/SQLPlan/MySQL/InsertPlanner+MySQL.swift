@@ -30,6 +30,7 @@ extension InsertPlanner {
     (plan.check, plan.leavesGaps) = (check, table.partitioning == nil && table.partition == nil)
     if case .query(let select) = statement.source {
       plan.rowCount = if case .values(let rows) = select.body { rows.count } else { 0 }
+      plan.reportsExplicitValue = plan.rowCount > 0 || image.triggers(of: table.id).isEmpty
     }
     guard statement.onConflict != nil else { return plan }
     plan.isReturned = statement.returning.isEmpty && !(plan.rowCount == 0 && statement.replaces)

@@ -6,7 +6,7 @@ import SQLTypes
 struct NotNullResults: AnalyzerPart {
   private static let neverNull = names(
     """
-    count bit_and bit_or bit_xor row_number rank dense_rank isnull field interval coercibility now sysdate curdate curtime \
+    count bit_and bit_or bit_xor row_number rank dense_rank isnull field interval coercibility connection_id now sysdate curdate curtime \
     current_timestamp current_date current_time localtime localtimestamp utc_date utc_time utc_timestamp pi uuid_short version
     """)
   /// These are NOT NULL if all their arguments are.
@@ -81,9 +81,22 @@ struct NotNullResults: AnalyzerPart {
     case .between(let value, let low, let high, _, _, _): return all([value, low, high])
     case .caseWhen(let operand, let branches, let otherwise?, _):
       return all([operand, otherwise]) && branches.allSatisfy { all([$0.condition, $0.result]) }
-    case .subquery(let subquery): return subquery.kind == .exists
+    case .subquery(let subquery): return isNotNull(subquery)
     case .function(let call): return call.name.count == 1 && isNotNull(call.name[0], call.arguments)
     default: return false
+    }
+  }
+
+  /// MariaDB replaces a subquery without tables and conditions by its value.
+  private func isNotNull(_ subquery: Subquery) -> Bool {
+    if subquery.kind == .exists { return true }
+    guard case .select(let core) = subquery.query.body, core.from.isEmpty, core.condition == nil, core.having == nil,
+      core.groupBy.isEmpty, subquery.query.offset == nil, core.targets.allSatisfy({ isNotNull($0.expression) })
+    else { return false }
+    switch (subquery.kind, subquery.query.limit) {
+    case (.any(let test, _), _), (.all(let test, _), _): return isNotNull(test)
+    case (_, .constant(.integer(let limit), _)?): return limit > 0
+    default: return subquery.query.limit == nil
     }
   }
 

@@ -46,11 +46,11 @@ extension Planner {
     func isUpdatable(_ id: Int) -> Bool {
       guard let relation = analyzer.relations[id].map(ObjectID.init(rawValue:)) else { return false }
       guard image.views[relation] != nil else { return image.tables[relation] != nil }
-      guard let from = analyzer.query(ofRelation: id)?.mergedSelect?.from else { return false }
+      guard let from = analyzer.query(ofRelation: id)?.mergeableSelect?.from else { return false }
       return (withOuterJoins || from.allSatisfy(\.nullableRelations.isEmpty))
         && from.flatMap(\.relations).contains(where: isUpdatable)
     }
-    let values = analyzer.query(ofRelation: id)?.mergedSelect?.targets ?? []
+    let values = analyzer.query(ofRelation: id)?.mergeableSelect?.targets ?? []
     return values.contains { if case .column = $0 { true } else { false } } && isUpdatable(id)
   }
 
@@ -67,6 +67,8 @@ extension Planner {
 extension ViewDefinition {
   /// The collation of its literals.
   package var mysqlCollation: MySQLCollation { MySQLParser.collation(ofView: query) ?? .standard }
+  package var isTemptable: Bool { MySQLParser.isTemptable(view: query) }
+  package var mysqlAlgorithm: String { isTemptable ? "TEMPTABLE" : "UNDEFINED" }
 }
 
 extension Query {

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -45,6 +46,32 @@ package struct SelectedResult {
   package let isNotNull: Bool
   /// Without a source: whether its default is zero or the empty text.
   package let hasImplicitDefault: Bool
+  /// The `char`, `binary`, ENUM or SET that it keeps through UNION, MIN or MAX. Other string types would store later values differently.
+  package let keptType: MySQLType?
+}
+
+extension Query {
+  fileprivate func keptType(_ index: Int, _ analyzer: Analyzer) -> MySQLType? {
+    guard columns.indices.contains(index) else { return nil }
+    let values = values(ofColumn: index)
+    let types = values.filter { !$0.isNullLiteral }.map { written -> MySQLType? in
+      var value = written.unwrapped
+      if case .aggregate(let call) = value, ["min", "max"].contains(call.signature.name),
+        let first = call.arguments.first
+      {
+        value = first.unwrapped
+      } else if values.count == 1 {
+        value = written
+      }
+      guard case .column(let relation, let place, _) = value, value.kind == written.kind else { return nil }
+      guard let inner = analyzer.query(ofRelation: relation) else { return analyzer.typing.declaredType(of: value) }
+      return inner.keptType(place, analyzer)
+    }
+    guard let widest = types.compactMap(\.self).max(by: { $0.length ?? 1 < $1.length ?? 1 }),
+      types.allSatisfy({ $0?.name == widest.name })
+    else { return nil }
+    return [.char, .binary].contains(widest.name) || values.count == 1 && !widest.labels.isEmpty ? widest : nil
+  }
 }
 
 extension Planner {
@@ -57,7 +84,8 @@ extension Planner {
       let source = SelectedColumn(index, of: query, analyzer)
       return SelectedResult(
         source: source?.isMerged == true ? nil : source, isNotNull: query.columns[index].isNotNull,
-        hasImplicitDefault: query.hasImplicitDefault(index, isInner: false, analyzer))
+        hasImplicitDefault: query.hasImplicitDefault(index, isInner: false, analyzer),
+        keptType: query.keptType(index, analyzer))
     }
   }
 }

@@ -159,7 +159,10 @@ extension Analyzer {
 
 extension Query {
   /// Its SELECT, if MariaDB would merge it into the outer query. Other subqueries fill a table, which rounds their values.
-  var mergedSelect: Select? {
+  var mergedSelect: Select? { isTemptable ? nil : mergeableSelect }
+
+  /// The same regardless of a view's ALGORITHM.
+  var mergeableSelect: Select? {
     guard case .select(let select) = body, !select.from.isEmpty, !select.isGrouped, !select.hasWindows,
       select.distinct == .no, limit == nil, offset == nil
     else { return nil }

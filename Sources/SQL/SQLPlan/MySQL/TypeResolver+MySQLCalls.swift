@@ -65,6 +65,7 @@ extension TypeResolver {
     let changesCase = ["lower", "lcase", "upper", "ucase"].contains(name)
     let arguments = try zip(letters, arguments).map { letter, value throws(SQLError) in
       guard letter != "b", isBit(value) else { return value }
+      if letter == "j", !analyzer.warnings.contains(.bitInJSON) { analyzer.warnings.append(.bitInJSON) }
       return try letter == "s" || changesCase && !analyzer.isInOlderExpression
         ? converted(value, to: .bytea) : retyped(value, value.type)
     }
@@ -314,4 +315,11 @@ extension TypeResolver {
       return result.kind.isNumber && declaredType(of: result) != nil ? retyped(result, result.type) : result
     }
   }
+}
+
+extension SQLError {
+  /// MariaDB writes the bytes, which is not valid JSON, and MySQL writes them in Base64.
+  fileprivate static let bitInJSON = SQLError(
+    mysql: 1105,
+    "A bit value becomes a number in JSON, unlike in MySQL and MariaDB. Add 0 to it to get a number everywhere")
 }

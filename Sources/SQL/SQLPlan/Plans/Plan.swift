@@ -458,6 +458,8 @@ package struct InsertPlan: Sendable {
     package enum Reuse: Sendable { case byTablet, byComputeNode }
     /// Whether reserved values that no row gets are lost. MySQL hands them out again if the table is partitioned.
     package var leavesGaps = true
+    /// Whether an explicit value can be the insert id. MySQL reports none for a query if the table has any trigger.
+    package var reportsExplicitValue = true
     /// False in PostgreSQL's dialect, where the column's default generates values, and explicit ones only advance the counter.
     package var replacesNull = true
 

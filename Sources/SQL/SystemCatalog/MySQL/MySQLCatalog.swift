@@ -137,7 +137,7 @@ struct MySQLCatalog: CatalogPart {
         "is_updatable": .yes(objects.planner.isUpdatable(view)),
         "definer": .text(names.roleName(view.ownerID.rawValue) + "@%"),
         "security_type": .text(security), "character_set_client": .text("utf8mb4"),
-        "collation_connection": .text(view.mysqlCollation.name), "algorithm": .text("UNDEFINED"),
+        "collation_connection": .text(view.mysqlCollation.name), "algorithm": .text(view.mysqlAlgorithm),
       ])
   }
 

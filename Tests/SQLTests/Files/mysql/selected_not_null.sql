@@ -50,3 +50,32 @@ UPDATE visit SET hits = 2;
 SELECT day FROM visit;
 --> [day date]
 --> 2020-01-02
+
+-- Subqueries without tables, and the session's values.
+CREATE TABLE single SELECT (SELECT 1) a, (SELECT 1 LIMIT 1) + 1 b, 1 IN (SELECT 1) c, (SELECT 1 FROM dual WHERE 0) d, (SELECT max(1)) e,
+  connection_id() f, last_insert_id() g, row_count() h, found_rows() i, version() j, user() k, @@autocommit l;
+--> OK, 1 affected
+SELECT group_concat(column_name ORDER BY column_name) AS nullable FROM information_schema.columns
+  WHERE table_name = 'single' AND is_nullable = 'YES';
+--> [nullable text]
+--> d,e,k,l
+
+-- The types that pad, trim or look up later values stay through UNION, MIN and MAX.
+CREATE TABLE code (id int PRIMARY KEY, c char(3), b binary(2), wide binary(3), e enum('x', 'y'));
+--> OK
+INSERT INTO code VALUES (1, 'a', 'a', 'b', 'y');
+--> OK, 1 affected
+CREATE TABLE united SELECT c, b FROM code UNION SELECT c, wide FROM code;
+--> ERROR 1050 42S01: Table 'united' already exists
+INSERT INTO united VALUES ('z ', 'z');
+--> ERROR 1136 21S01: Column count doesn't match value count at row 1
+SELECT hex(c) c, hex(b) b FROM united;
+--> ERROR 1054 42S22: Unknown column 'c' in 'SELECT'
+CREATE TABLE highest SELECT max(c) c, min(b) b, max(e) e FROM code;
+--> OK, 1 affected
+INSERT INTO highest VALUES ('z ', 'z', 1);
+--> OK, 1 affected
+SELECT hex(c) c, hex(b) b, e FROM highest;
+--> [c text | b text | e text]
+--> 61 | 6100 | y
+--> 7A | 7A00 | x

@@ -76,3 +76,23 @@ SELECT * FROM word ORDER BY n;
 --> 2 | 2 | 0
 --> 3 | 3 | 0
 --> 5 | 6 | 0
+
+-- If the table has any trigger, a query's explicit value is no insert id.
+CREATE TABLE watched (id int AUTO_INCREMENT PRIMARY KEY, n int);
+--> OK
+INSERT INTO watched SELECT 1, 1;
+--> OK, 1 affected, id 1
+CREATE TRIGGER watched_delete BEFORE DELETE ON watched FOR EACH ROW SET @gone = 1;
+--> OK
+INSERT INTO watched SELECT 2, 1;
+--> OK, 1 affected
+INSERT IGNORE INTO watched SELECT id + 2, n FROM watched;
+--> OK, 2 affected
+CREATE TRIGGER watched_insert BEFORE INSERT ON watched FOR EACH ROW SET NEW.n = 2;
+--> OK
+REPLACE INTO watched SELECT 5, 1;
+--> OK, 1 affected
+INSERT INTO watched VALUES (6, 1);
+--> OK, 1 affected, id 6
+INSERT INTO watched SELECT NULL, 1;
+--> OK, 1 affected, id 7

@@ -181,6 +181,8 @@ struct Query: Hashable {
   var offset: TypedExpression?
   /// The relation id by which `orderBy` of VALUES and set operations refers to the result columns.
   var outputRelation: Int = 0
+  /// Whether it is a MySQL view with ALGORITHM=TEMPTABLE.
+  var isTemptable = false
 
   /// The other fields seldom tell two queries apart, and `columns` would double the work.
   func hash(into hasher: inout Hasher) { hasher.combine(body) }
