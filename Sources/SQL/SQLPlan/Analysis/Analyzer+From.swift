@@ -518,7 +518,7 @@ extension Analyzer {
       defer { clause = outerClause }
       let joinScope = Scope(parent: outer)
       joinScope.items = leftItems + rightItems
-      let typed = try expressions.analyze(written, joinScope)
+      let typed = try ExpressionConditions(analyzer: self).joinCondition(written, joinScope)
       condition = try typing.coerceToBoolean(typed, clause: "JOIN/ON", at: expressions.location(written, join.location))
     }
     var items = leftItems + rightItems

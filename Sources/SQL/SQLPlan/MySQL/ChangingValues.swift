@@ -93,16 +93,15 @@ extension Analyzer {
 extension RowwisePlanner {
   /// The WHERE of UPDATE or DELETE.
   func rowCondition(_ condition: Expression) throws(SQLError) -> TypedExpression {
-    guard analyzer.changing != ChangingValues() else {
-      return try ExpressionConditions(analyzer: analyzer).rowCondition(over: joined) { () throws(SQLError) in
-        try test(condition, scope)
-      }
+    func analyzed() throws(SQLError) -> TypedExpression {
+      try ExpressionConditions(analyzer: analyzer).condition { () throws(SQLError) in try test(condition, scope) }
     }
-    let fixed = try test(condition, scope)
+    let fixed = try analyzed()
+    guard analyzer.changing != ChangingValues() else { return fixed }
     analyzer.isInRowCondition = true
     defer { analyzer.isInRowCondition = false }
     return try ScanCondition(analyzer: analyzer, table: table, relation: target.relation)
-      .combining(fixed) { () throws(SQLError) in try test(condition, scope) }
+      .combining(fixed, with: analyzed)
   }
 
   /// In MySQL, a subquery in VALUES sees the earlier rows of its INSERT. So each row becomes a write of its own.

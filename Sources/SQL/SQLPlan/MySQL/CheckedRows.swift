@@ -10,31 +10,66 @@ struct CheckedRows: AnalyzerPart {
     value.hasCheck ? SkippedOperands(analyzer: analyzer).guarded(value) : value
   }
 
+  private var skipped: SkippedRows { SkippedRows(analyzer: analyzer) }
+  private var onlyReturned: Bool { analyzer.checks.reach == .returned }
+
+  /// For a value that is not returned. SELECT … INTO only warns about it.
+  private func intermediate(_ value: TypedExpression) -> TypedExpression {
+    guard onlyReturned else { return value }
+    return analyzer.checks.mode.contains(.warns) ? value.withOnlyWarnings : value.withoutChecks
+  }
+
   /// Comes after the analysis of each SELECT, and before the passes.
   func place(in query: inout Query, _ select: inout Select, sets: inout [[TypedExpression]], isLimited: Bool) {
     guard analyzer.checks.hasChecks || analyzer.mysql?.contains(.assigns) == true else { return }
-    let onlyReturned = analyzer.checks.reach == .returned
-    let lifted = liftedColumns(of: select, onlyReturned: onlyReturned)
-    let (keys, isGrouped) = (select.groupBy, select.isGrouped)
-    // WHERE checks the keys of groups. Elsewhere they must stay equal to each other.
+    let (keys, isGrouped, sorted) = (select.groupBy, select.isGrouped, query.orderBy.map(\.expression))
+    let isOneGroup = isGrouped && keys.isEmpty
+    // MySQL does not sort a single row.
+    let isSorted = !sorted.isEmpty && !isOneGroup && (select.distinct != .no || !skipped.hasOneRow(select))
+    let stopsEarly = isLimited && skipped.mayStopEarly(select, order: sorted)
+    // MySQL can move a part of HAVING into WHERE.
+    let skipsRows = stopsEarly || !keys.isEmpty && select.having?.conjuncts.allSatisfy(\.hasAggregate) == false
+    let lifted = liftedColumns(of: select, skipsRows: skipsRows)
+    let inRows = skipsRows ? [:] : lifted.mapValues(intermediate).filter(\.value.hasCheck)
+    // WHERE checks the keys that it can repeat. All copies of a key must stay equal.
+    let checkedKeys = skipsRows ? [] : keys.map { intermediate($0).replacing(inRows) }
+    var placedKeys = keys.map(\.withoutChecks)
+    for (place, key) in checkedKeys.enumerated() where key.hasCheck && !key.canBeRepeated && !isLimited {
+      placedKeys[place] = guarded(key).withLocalWarnings
+    }
+    let relations = Set(select.from.flatMap(\.relations))
     func output(_ value: TypedExpression) -> TypedExpression {
       guard isGrouped else { return value.replacing(lifted) }
-      if case .aggregate = value { return onlyReturned ? value : value.replacing(lifted) }
+      if case .aggregate = value { return skipsRows ? skipped.unchecked(value) : value.replacing(inRows) }
+      // `LateTargets` could not tell these aggregates from the query's own.
+      if case .subquery = value, value.contains({ $0.hasAggregate && $0.relations.isSubset(of: relations) }) {
+        return value.withoutChecks
+      }
       return keys.contains(value) ? value.withoutChecks : value.mapChildren(output)
     }
-    placeInConditions(of: &select, lifted: onlyReturned ? [:] : lifted, keys: onlyReturned ? [] : keys)
-    (select.groupBy, sets) = (keys.map(\.withoutChecks), sets.map { $0.map(\.withoutChecks) })
-    select.having = select.having.map { onlyReturned ? $0.withoutChecks : guarded(output($0)) }
-    let (sorted, isOneGroup) = (query.orderBy.map(\.expression), isGrouped && keys.isEmpty)
-    let order = sorted.map { onlyReturned || isOneGroup ? $0.withoutChecks : guarded(output($0)) }
+    let keyForms = Dictionary(zip(keys.map(\.withoutChecks), placedKeys).filter(\.1.hasCheck)) { first, _ in first }
+    func finished(_ value: TypedExpression) -> TypedExpression { guarded(value).replacing(keyForms) }
+    placeInConditions(of: &select, skipsRows: skipsRows, lifted: inRows, keys: checkedKeys)
+    (select.groupBy, sets) = (placedKeys, sets.map { $0.map { finished($0.withoutChecks) } })
+    select.having = select.having.map {
+      isLimited && !isOneGroup ? skipped.unchecked($0) : finished(intermediate(output($0)))
+    }
+    let order = sorted.map { finished(isSorted ? intermediate(output($0)) : $0.withoutChecks) }
     select.targets = select.targets.map { [select] target in
-      if !isOneGroup, let place = sorted.firstIndex(of: target), target.hasCheck || order[place].hasCheck {
+      let isComputedAgain = onlyReturned && !isGrouped && select.distinct == .no && target.canBeRepeated
+      if isSorted, !isComputedAgain, let place = sorted.firstIndex(of: target), target.hasCheck || order[place].hasCheck {
         return order[place]
       }
+      if stopsEarly, select.distinct != .no { return skipped.unchecked(target) }
       // MySQL computes these for a temporary table, and only copies them into the variables.
-      if onlyReturned, select.distinct != .no || !keys.isEmpty && !target.hasAggregate { return target.withoutChecks }
-      guard !select.from.isEmpty else { return SkippedOperands(analyzer: analyzer).guarded(output(target)) }
-      let value = guarded(output(target))
+      if onlyReturned, select.distinct != .no || !keys.isEmpty && !target.hasAggregate {
+        return finished(intermediate(output(target)))
+      }
+      guard !select.from.isEmpty else {
+        let value = target.contains(intoQueries: false, \.isConditional) ? skipped.deferred(target) : target
+        return SkippedOperands(analyzer: analyzer).guarded(output(value))
+      }
+      let value = finished(output(target))
       guard isLimited, !isOneGroup, select.distinct == .no else { return value }
       return value.withLateSubqueryChecks.withLateChecks(inAggregates: false)
     }
@@ -44,26 +79,49 @@ struct CheckedRows: AnalyzerPart {
     if case .select(let placed) = query.body { select = placed }
   }
 
-  /// SELECT … INTO spares the queries of its WITH.
+  /// The same for the ON and WHERE of an UPDATE. `values` are what it reads apart from them.
+  func placed(
+    _ from: [FromNode], _ condition: TypedExpression?, target: Int, values: [TypedExpression],
+    limitedBy order: [SortKey]?
+  ) -> (from: [FromNode], condition: TypedExpression?) {
+    guard analyzer.checks.hasChecks else { return (from, condition) }
+    var select = Select(
+      targets: values + [analyzer.writes.column(0, of: target)], from: from.isEmpty ? [.relation(target)] : from,
+      condition: condition, groupBy: [], having: nil, hasAggregates: false, hasWindows: false)
+    let stopsEarly = order.map { skipped.mayStopEarly(select, order: $0.map(\.expression)) } == true
+    placeInConditions(of: &select, skipsRows: stopsEarly, lifted: [:], keys: [])
+    return (from.isEmpty ? [] : select.from, select.condition)
+  }
+
+  /// The same for the queries of WITH. A later one can use an earlier one.
   func placed(_ tables: [CommonTableQuery]) -> [CommonTableQuery] {
-    guard analyzer.checks.reach == .returned else { return tables }
-    return tables.map { table in
+    guard analyzer.checks.hasChecks else { return tables }
+    return tables.reversed().map { table in
       var table = table
-      table.query = table.query.mapAllExpressions(\.withoutChecks)
+      table.query = analyzer.checks.uses[table.id, default: [.someRows]].reduce(table.query, placed)
       return table
-    }
+    }.reversed()
+  }
+
+  private func placed(_ subquery: Query, for use: SkippedRows.Use) -> Query {
+    skipped.limited(subquery, to: use).mapAllExpressions { intermediate($0).withLocalWarnings }
   }
 
   // MARK: Views and subqueries in FROM
 
   /// MySQL computes a column of a merged subquery only where the outer query uses it. This takes the checks out of those
   /// subqueries, and returns the checked form of each such column.
-  private func liftedColumns(of select: Select, onlyReturned: Bool) -> [TypedExpression: TypedExpression] {
+  private func liftedColumns(of select: Select, skipsRows: Bool) -> [TypedExpression: TypedExpression] {
     var lifted: [TypedExpression: TypedExpression] = [:]
     for id in select.from.flatMap(\.relations) where analyzer.checks.hasChecks {
+      let use = skipsRows ? .someRows : skipped.use(of: id, by: select)
+      if case .commonTable(let table) = analyzer.rangeTable[id].source {
+        analyzer.checks.uses[table, default: []].append(use)
+      }
       guard case .subquery(var query) = analyzer.rangeTable[id].source else { continue }
       guard var inner = query.mergedSelect, inner.targets.allSatisfy({ !$0.hasCheck || $0.canBeRepeated }) else {
-        if onlyReturned { analyzer.rangeTable.replace(id, .subquery(query.mapAllExpressions(\.withoutChecks))) }
+        query = placed(query, for: use)
+        analyzer.rangeTable.replace(id, .subquery(query))
         continue
       }
       func outer(_ part: TypedExpression) -> TypedExpression {
@@ -81,7 +139,8 @@ struct CheckedRows: AnalyzerPart {
           [.init(condition: computing(outer(target)), result: column)], otherwise: column, column.type)
         inner.targets[index] = target.withoutChecks
       }
-      analyzer.rangeTable.replace(id, .subquery(query.with(inner)))
+      query = placed(query.with(inner), for: use)
+      analyzer.rangeTable.replace(id, .subquery(query))
       analyzer.addHiddenColumns(to: id)
     }
     return lifted
@@ -95,26 +154,29 @@ struct CheckedRows: AnalyzerPart {
   // MARK: Conditions
 
   private func placeInConditions(
-    of select: inout Select, lifted: [TypedExpression: TypedExpression], keys: [TypedExpression]
+    of select: inout Select, skipsRows: Bool, lifted: [TypedExpression: TypedExpression], keys: [TypedExpression]
   ) {
-    var own = select.condition?.replacing(lifted).conjuncts ?? []
-    // HAVING without groups has become a part of WHERE.
-    if analyzer.checks.reach == .returned {
-      own = own.map { $0.callsRoutine || $0.hasWarning ? $0 : $0.withoutChecks }
+    func prepared(_ test: TypedExpression) -> TypedExpression {
+      skipsRows ? skipped.unchecked(test) : test.replacing(lifted)
     }
-    select.from = select.from.map { $0.mapConditions { condition, _ in condition.replacing(lifted) } }
+    select.condition = select.condition.map(prepared)
+    select.from = select.from.map { $0.mapConditions { condition, _ in prepared(condition) } }
+    // HAVING without groups has become a part of WHERE.
+    var own = (select.condition?.conjuncts ?? []).map { $0.callsRoutine ? $0 : intermediate($0) }
     let joined = select.from.flatMap(\.innerConjuncts)
     let all = own + joined
+    let used = Set((all + select.targets + select.groupBy).flatMap(\.relations))
     own += joined.filter(\.hasCheck)
     func placed(_ node: FromNode, isInner: Bool) -> FromNode {
       guard case .join(let kind, let left, let right, var condition) = node else { return node }
       if let written = condition, written.hasCheck {
-        let relations = Set((kind == .left ? left : right).relations)
+        let optional = Set((kind == .left ? right : left).relations)
         if isInner, kind == .inner {
           condition = .all(written.conjuncts.filter { !$0.hasCheck }) ?? .constant(.boolean(true), .bool)
-        } else if isInner, all.allSatisfy({ $0.canBeRepeated && $0.relations.isSubset(of: relations) }) {
-          condition = filter(written.conjuncts, given: all)
+        } else if isInner, !used.isDisjoint(with: optional) {
+          condition = outerCondition(written, of: node, optional: optional, given: all)
         } else {
+          // MySQL can drop an outer join whose columns nothing reads.
           condition = written.withoutChecks
         }
       }
@@ -123,25 +185,36 @@ struct CheckedRows: AnalyzerPart {
         placed(right, isInner: isInner && [.inner, .right].contains(kind)), condition: condition)
     }
     select.from = select.from.map { placed($0, isInner: true) }
-    own += keys.map { $0.replacing(lifted) }.filter { $0.hasCheck && $0.canBeRepeated }.map(computing)
+    own += keys.filter { $0.hasCheck && $0.canBeRepeated }.map(computing)
     guard select.condition?.hasCheck == true || own.contains(where: \.hasCheck) else { return }
     select.condition = filter(own, given: joined.filter { !$0.hasCheck })
   }
 
+  /// The ON of an outer join checks the pairs of rows that the query's other conditions accept.
+  private func outerCondition(
+    _ written: TypedExpression, of join: FromNode, optional: Set<Int>, given all: [TypedExpression]
+  ) -> TypedExpression? {
+    // IS NULL can only end the search after the first match.
+    let isUnique = skipped.givesKeys(written.conjuncts, of: optional)
+    let given = all.filter { test in
+      guard isUnique, case .isNull(_, isNegated: false) = test else { return true }
+      return !test.relations.isSubset(of: optional)
+    }
+    guard given.allSatisfy({ $0.canBeRepeated && $0.relations.isSubset(of: join.relations) }),
+      let checked = filter(written.conjuncts, given: given)
+    else { return written.withoutChecks }
+    if given.allSatisfy({ $0.relations.isDisjoint(with: optional) }) { return checked }
+    return .all(written.withoutChecks.conjuncts + (written.canBeRepeated ? [computing(checked)] : []))
+  }
+
   /// A condition whose checks run last, for the rows that pass its other conjuncts and the given ones. SQLite and the planner
   /// reorder conjuncts, so a CASE repeats them.
-  func filter(_ conjuncts: [TypedExpression], given: [TypedExpression]) -> TypedExpression? {
+  private func filter(_ conjuncts: [TypedExpression], given: [TypedExpression]) -> TypedExpression? {
     guard conjuncts.contains(where: \.hasCheck) else { return .all(conjuncts) }
     var plain: [TypedExpression] = []
     var (first, last) = (given.filter { !$0.isVolatile }.map(\.withoutChecks), [TypedExpression]())
     for conjunct in conjuncts {
       let unchecked = conjunct.withoutChecks
-      // Within CASE, it could use no index. A condition without columns may be there to protect it.
-      if !unchecked.isVolatile, isIndependentList(conjunct), !conjuncts.contains(where: \.relations.isEmpty) {
-        plain.append(conjunct)
-        first.append(unchecked)
-        continue
-      }
       guard !unchecked.isVolatile, !conjunct.hasCheck || conjunct.contains(intoQueries: false, { key(of: $0) != nil })
       else {
         last.append(conjunct)
@@ -155,16 +228,8 @@ struct CheckedRows: AnalyzerPart {
       first.append(unchecked)
       if conjunct.hasCheck { last.append(conjunct) }
     }
-    guard !last.isEmpty else { return .all(plain) }
     let branch = TypedExpression.TypedBranch(condition: .and(first + last), result: .constant(.boolean(true), .bool))
     return .all(plain + [guarded(.caseWhen([branch], otherwise: nil, .bool))])
-  }
-
-  /// Whether it is IN, ANY or ALL over an uncorrelated subquery, and has no checks outside of that subquery.
-  private func isIndependentList(_ test: TypedExpression) -> Bool {
-    guard case .subquery(let subquery) = test, case .compare(let tested, _, _) = subquery.kind else { return false }
-    return !tested.contains(where: \.hasCheck)
-      && QueryWalker.outerRelations(of: subquery.query, analyzer.rangeTable).isEmpty
   }
 
   /// The value that an index or a join can search for; nil if this is no such comparison.
@@ -179,15 +244,9 @@ struct CheckedRows: AnalyzerPart {
     guard let key = test.children.first(where: \.hasCheck) else { return nil }
     let isSearch = test.children.contains { side in
       !side.hasCheck && !side.relations.isEmpty && side.relations.isDisjoint(with: key.relations)
-        && (isEquality && !key.relations.isEmpty && !key.hasSubquery || side.contains(mayBeIndexed))
+        && (isEquality && !key.relations.isEmpty && !key.hasSubquery || side.contains(skipped.mayBeIndexed))
     }
     return isSearch ? key : nil
-  }
-
-  private func mayBeIndexed(_ value: TypedExpression) -> Bool {
-    guard case .column(let relation, let index, _) = value else { return false }
-    guard case .table(let table) = analyzer.rangeTable[relation].source else { return true }
-    return planner.image.indexes(of: table.id).contains { $0.parts.contains { $0.column == index + 1 } }
   }
 }
 

@@ -22,11 +22,15 @@ struct ExpressionConditions: AnalyzerPart {
     var hasChecks = false
     /// The number of values that `SkippedOperands` keeps.
     var keptCount = 0
+    /// For each query of WITH, by its id.
+    var uses: [Int: [SkippedRows.Use]] = [:]
   }
 
   /// The name of a check that must wait for ORDER BY and LIMIT: see `LateTargets`.
   static let lateCheck = "late check"
   fileprivate static let check = "value check"
+  fileprivate static let eagerCheck = "eager check"
+  fileprivate static let names = [check, eagerCheck, lateCheck]
   fileprivate static let onlyWarning = "_only_warning"
 
   let analyzer: Analyzer
@@ -69,32 +73,42 @@ struct ExpressionConditions: AnalyzerPart {
     }
     switch statement.body {
     case .select(let core): if core.from.isEmpty, core.condition == nil { analyzer.mysql = mode }
+    case _ where statement.limit != nil && statement.orderBy.isEmpty: reach = .nothing
     // MariaDB fills the temporary table of a statement's own UNION before strict mode applies.
     default: if reach == .returned || outer == .outsideQueries && !isStoring { reach = .functionArguments }
     }
+    if case .constant(.integer(0), _)? = statement.limit { reach = .nothing }
     analyzer.checks.reach = reach
   }
 
+  /// IN, ANY, ALL and EXISTS get no checks: MySQL can stop at the first match, or turn them into joins.
   func subquery(_ subquery: Subquery, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    // It can be the left operand of IN, whose own query comes next.
+    let pending = analyzer.checks.nextReach
+    defer { analyzer.checks.nextReach = pending }
     analyzer.checks.nextReach =
       switch analyzer.checks.reach {
+      case _ where subquery.kind != .scalar: .nothing
       case .outsideQueries: isStoring ? .everything : .nothing
       case .returned: analyzer.clause == .select ? .everything : .functionArguments
       case let reach: reach
       }
-    return try analyzer.subquery(subquery, scope)
+    let value = try analyzer.subquery(subquery, scope)
+    guard analyzer.checks.hasChecks, !scope.items.isEmpty else { return value }
+    return SkippedRows(analyzer: analyzer).deferred(value)
   }
 
-  /// The WHERE of UPDATE or DELETE. Only a strict UPDATE checks it.
-  func rowCondition(over from: [FromNode], _ analyze: () throws(SQLError) -> TypedExpression) throws(SQLError)
-    -> TypedExpression
-  {
-    guard let mode = analyzer.mysql, mode.contains(.strictComparisons) else { return try analyze() }
+  /// Analyzes a WHERE or ON. Outside of queries, only a strict UPDATE checks them.
+  func condition(_ analyze: () throws(SQLError) -> TypedExpression) throws(SQLError) -> TypedExpression {
+    guard let mode = analyzer.mysql, mode.contains(.strictComparisons), analyzer.checks.reach == .outsideQueries
+    else { return try analyze() }
     (analyzer.checks.reach, analyzer.checks.mode) = (.everything, mode.subtracting(.warns))
     defer { analyzer.checks.reach = .outsideQueries }
-    let test = try analyze()
-    guard analyzer.checks.hasChecks, test.hasCheck else { return test }
-    return CheckedRows(analyzer: analyzer).filter(test.conjuncts, given: from.flatMap(\.innerConjuncts)) ?? test
+    return try analyze()
+  }
+
+  func joinCondition(_ written: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    try condition { () throws(SQLError) in try expressions.analyze(written, scope) }
   }
 
   /// A value of VALUES or SET.
@@ -118,17 +132,19 @@ struct ExpressionConditions: AnalyzerPart {
   }
 
   /// A division by zero fails a strict write or assignment, and warns elsewhere in a stored program.
-  func divisor(_ value: TypedExpression) -> TypedExpression {
+  ///
+  /// - Parameter isEager: MySQL computes the divisor even if the dividend is NULL, as it does for all but decimals.
+  func divisor(_ value: TypedExpression, isEager: Bool) -> TypedExpression {
     guard isStoring || analyzer.checks.mode.contains(.errorForDivisionByZero) && isChecked, typing.hasExactFunctions,
       value.literal.map({ MySQLValue($0, value.type).double() == 0 }) != false
     else { return value }
-    return call("_divisor", [value], value.type)
+    return call("_divisor", [value], value.type, named: isEager && value.hasCheck ? Self.eagerCheck : Self.check)
   }
 
   func div(_ operands: [TypedExpression]) throws(SQLError) -> TypedExpression {
     guard isChecked || isStoring else { return try typing.mysqlFunction("_div", operands) }
-    return try typing.mysqlFunction(
-      "_div", [operands[0], divisor(typing.converted(typing.unrounded(operands[1]), to: .numeric))])
+    let right = try typing.converted(typing.unrounded(operands[1]), to: .numeric)
+    return try typing.mysqlFunction("_div", [operands[0], divisor(right, isEager: operands.allSatisfy(\.isInteger))])
   }
 
   /// In a program, a number can end in any white space, and an empty TEXT variable is the double 0.
@@ -162,17 +178,17 @@ struct ExpressionConditions: AnalyzerPart {
       SQLError(mysql: 1916, "Got overflow when converting '\(text)' to \(target). Value truncated"))
   }
 
-  private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType) -> TypedExpression {
+  private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType, named name: String = Self.check) -> TypedExpression {
     analyzer.checks.hasChecks = true
     let names = isStrict || isStoring ? [check] : [Self.onlyWarning, check]
-    return typing.call(Self.check, names.map { .text($0) } + arguments, type, isStoring ? .mysqlBrief : .mysqlCall)
+    return typing.call(name, names.map { .text($0) } + arguments, type, isStoring ? .mysqlBrief : .mysqlCall)
   }
 }
 
 extension TypedExpression {
   private var check: Call? {
     guard case .call(let call) = self else { return nil }
-    return [ExpressionConditions.check, ExpressionConditions.lateCheck].contains(call.signature.name) ? call : nil
+    return ExpressionConditions.names.contains(call.signature.name) ? call : nil
   }
 
   /// Whether it has a check of `ExpressionConditions`.
@@ -180,7 +196,27 @@ extension TypedExpression {
 
   private var isWarning: Bool { check?.arguments[0] == .text(ExpressionConditions.onlyWarning) }
 
-  var hasWarning: Bool { contains(\.isWarning) }
+  var withOnlyWarnings: TypedExpression {
+    withOwnWarnings.mapQueries { $0.mapAllExpressions(\.withOnlyWarnings.withLocalWarnings) }
+  }
+
+  private var withOwnWarnings: TypedExpression {
+    let value = mapChildren(\.withOwnWarnings)
+    guard let call = value.check, !isWarning else { return value }
+    let arguments = [.text(ExpressionConditions.onlyWarning)] + call.arguments
+    let signature = FunctionSignature(
+      kind: .function, name: call.signature.name, argumentTypes: arguments.map(\.type), resultType: call.type,
+      isStrict: false, volatility: call.signature.volatility, implementation: call.signature.implementation)
+    return .call(.init(signature: signature, arguments: arguments, type: call.type))
+  }
+
+  /// For a divisor that MySQL computes even if the dividend is NULL: changes the value that is checked for zero.
+  func mapEagerDivisor(_ change: (TypedExpression) -> TypedExpression) -> TypedExpression {
+    guard var call = check else { return mapChildren { $0.mapEagerDivisor(change) } }
+    guard call.signature.name == ExpressionConditions.eagerCheck else { return self }
+    call.arguments.append(change(call.arguments.removeLast()))
+    return .call(call)
+  }
 
   var withoutChecks: TypedExpression { withoutOwnChecks.mapQueries { $0.mapAllExpressions(\.withoutChecks) } }
 

@@ -41,7 +41,7 @@ struct SkippedOperands: AnalyzerPart {
       call.arguments[start...] =
         guarded(
           Array(call.arguments[start...]), if: { $0.hasCheck || $0.hasEffect }, isChain: call.isDecimalArithmetic,
-          by: conditions)[...]
+          isDivision: call.isDivision, by: conditions)[...]
       return .call(call)
     default: return value.mapChildren(guarded)
     }
@@ -113,7 +113,8 @@ struct SkippedOperands: AnalyzerPart {
   }
 
   private func guarded(
-    _ given: [TypedExpression], if matters: (TypedExpression) -> Bool, isChain: Bool = false, by conditions: Conditions
+    _ given: [TypedExpression], if matters: (TypedExpression) -> Bool, isChain: Bool = false,
+    isDivision: Bool = false, by conditions: Conditions
   )
     -> [TypedExpression]
   {
@@ -122,15 +123,26 @@ struct SkippedOperands: AnalyzerPart {
     var known = given.map { $0.canBeRepeated ? $0.withoutChecks : nil }
     for place in 0...last {
       if matters(given[place]), let condition = TypedExpression.all(conditions(known, place)) {
-        operands[place] = typing.call(
-          Self.guardedOperand, [condition, operands[place].withLateSubqueryChecks], given[place].type,
-          .inline("CASE WHEN $1 THEN $2 END"))
+        operands[place] = guarded(operands[place], by: condition, isDivisor: isDivision)
       }
       if place < last, known[place] == nil {
         known[place] = isChain ? keepLastTerm(&operands[place]) : keep(&operands[place])
       }
     }
     return operands
+  }
+
+  private func guarded(_ operand: TypedExpression, by condition: TypedExpression, isDivisor: Bool) -> TypedExpression {
+    if isDivisor {
+      // max() computes both arguments, and is NULL if one is.
+      let eager = operand.mapEagerDivisor {
+        typing.call("eager operand", [condition, $0], $0.type, .inline("max($2, CASE WHEN $1 THEN -9e999 END)"))
+      }
+      if eager != operand { return eager }
+    }
+    return typing.call(
+      Self.guardedOperand, [condition, operand.withLateSubqueryChecks], operand.type,
+      .inline("CASE WHEN $1 THEN $2 END"))
   }
 
   /// A sum is NULL exactly if its last, guarded term is. Keeping that term adds no depth to a long sum, which SQLite must parse.
@@ -195,5 +207,6 @@ extension TypedExpression {
 }
 
 extension TypedExpression.Call {
+  fileprivate var isDivision: Bool { ["/", "%", "_remainder", "_div"].contains(signature.name) }
   fileprivate var isDecimalArithmetic: Bool { ["+", "-", "*"].contains(signature.name) && type.base == .numeric }
 }

@@ -47,7 +47,7 @@ extension TypeResolver {
     let full = withHiddenDigits(operands)
     var pair = try (full ?? operands).map { value throws(SQLError) in try converted(value, to: type) }
     if symbol == "/" || symbol == "%" {
-      let checked = ExpressionConditions(analyzer: analyzer).divisor(pair[1])
+      let checked = ExpressionConditions(analyzer: analyzer).divisor(pair[1], isEager: type != .numeric)
       pair[1] = try divisor(checked, givesNull: symbol == "/" && type == .numeric)
     }
     let extra = symbol == "/" ? analyzer.mysqlSettings.quotientDigits : 0

@@ -49,14 +49,16 @@ struct ModifyPlanner {
     let rows = try RowwisePlanner(
       name, alias: alias, with, event, analyzer, among: isAmongItems ? items : nil,
       assigning: assignments?.first?.targets.first?.column, heir: heir)
-    from = isAmongItems ? rows.joined : try analyzer.analyzeFrom(items, rows.scope, outer: rows.outer)
+    let joined = isAmongItems ? rows.joined : try analyzer.analyzeFrom(items, rows.scope, outer: rows.outer)
     analyzer.clause = .whereClause
     orderBy = try analyzer.expressions.sortKeys(mysql?.orderBy ?? [], rows.scope)
     limit = try analyzer.rowCount(mysql?.limit, .limit, rows.scope)
-    if !from.isEmpty, limit != nil { throw analyzer.unsupported("LIMIT in a change over several tables") }
+    if !joined.isEmpty, limit != nil { throw analyzer.unsupported("LIMIT in a change over several tables") }
     // SET sees only the old row and FROM; RETURNING sees the new row and FROM.
     action = if let assignments { try rows.update(assignments, rows.scope) } else { rows.delete() }
-    condition = if let written { try rows.rowCondition(written) } else { nil }
+    (from, condition) = CheckedRows(analyzer: analyzer).placed(
+      joined, try written.map(rows.rowCondition), target: rows.target.relation, values: Array(action.values.values),
+      limitedBy: limit == nil ? nil : orderBy)
     rows.returning = try analyzer.writes.returningTargets(targets, rows.scope)
     self.rows = rows
     assigned = action.values

@@ -28,8 +28,9 @@ CREATE PROCEDURE clauses(wanted int) BEGIN
     SET @step = 'union', r = (SELECT 0 / size FROM lot WHERE shelf = wanted UNION SELECT 0);
     SET @step = 'view', r = (SELECT part FROM ratio WHERE id = wanted);
     SET @step = 'unused', r = (SELECT sum(if(size, part, 0)) FROM ratio);
-    SET @step = 'in', r = (SELECT count(*) FROM sale WHERE id IN (SELECT 2 / size FROM lot WHERE shelf = wanted));
-    SET @step = 'exists', r = (SELECT count(*) FROM lot WHERE shelf = wanted AND EXISTS (SELECT 1 FROM sale WHERE amount / size));
+    SET @step = 'sorted', r = (SELECT id FROM lot WHERE shelf = wanted AND 1 / size > 0 ORDER BY code LIMIT 1);
+    SET @step = 'function', r = (SELECT count(*) FROM lot WHERE shelf = wanted GROUP BY (one() - 1) / size);
+    SET @step = 'outer', r = (SELECT count(*) FROM lot LEFT JOIN sale ON sale.id = lot.id AND 1 / amount WHERE shelf = wanted AND amount IS NULL);
     SET @step = 'first', r = (SELECT (SELECT amount / size FROM sale WHERE id = 1) FROM lot WHERE id >= wanted ORDER BY code LIMIT 1);
     SET @step = 'last', r = (SELECT (SELECT amount / size FROM sale WHERE id = 1) FROM lot ORDER BY size LIMIT 1);
     SET @step = 'long', r = one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2 + one() / 2
@@ -41,14 +42,48 @@ CREATE PROCEDURE clauses(wanted int) BEGIN
 --> OK
 CALL clauses(1);
 --> [errors text]
---> on offset last
+--> on offset outer last
 --> OK, 2 affected
 CALL clauses(2);
 --> [errors text]
---> where text order key sum having distinct union view in exists last into-group
+--> where text order key sum having distinct union view sorted function last into-group
 --> OK, 1 affected
 
+-- Rows that the usual plan never reads fail nothing.
+INSERT INTO sale SELECT 11, id FROM lot WHERE 1 / size > 0 LIMIT 1;
+--> OK, 1 affected
+INSERT INTO sale SELECT 12, id FROM lot WHERE 1 / size > 0 ORDER BY id DESC LIMIT 1;
+--> OK, 1 affected
+INSERT INTO sale SELECT 13, sum(10 / size) FROM lot GROUP BY id LIMIT 1;
+--> OK, 1 affected
+INSERT INTO sale SELECT 14, EXISTS (SELECT 1 FROM lot WHERE 1 / size > 0);
+--> OK, 1 affected
+INSERT INTO sale SELECT 15, id FROM lot WHERE id = 1 AND id IN (SELECT id FROM lot WHERE 1 / size > 0);
+--> OK, 1 affected
+INSERT INTO sale SELECT 16, part FROM (SELECT shelf, sum(10 / size) AS part FROM lot GROUP BY shelf) AS sums WHERE shelf = 1;
+--> OK, 1 affected
+INSERT INTO sale WITH parts AS (SELECT id, 10 / size AS part FROM lot) SELECT 17, part FROM parts WHERE id = 3;
+--> OK, 1 affected
+INSERT INTO sale SELECT 18, id FROM lot WHERE id = 2 ORDER BY 1 / size;
+--> OK, 1 affected
+UPDATE lot SET code = '4' WHERE 1 / size > 0 ORDER BY id DESC LIMIT 1;
+--> OK, 1 affected
+UPDATE sale SET amount = (SELECT count(*) FROM lot WHERE 1 / size) WHERE id = 77;
+--> OK
+DELETE FROM sale WHERE id > 10;
+--> OK, 8 affected
+
 -- Writes.
+UPDATE lot JOIN sale ON sale.id = lot.id AND 1 / amount > 0 SET code = '5';
+--> ERROR 1365 22012: Division by 0
+UPDATE lot JOIN sale ON sale.id = lot.id AND 1 / amount > 0 SET code = '2.0' WHERE lot.id = 1;
+--> OK, 1 affected
+CREATE FUNCTION counted() RETURNS int RETURN @calls := @calls + 1;
+--> OK
+SET @calls = 1;
+--> OK
+UPDATE lot SET shelf = counted() WHERE @calls / size > 0;
+--> ERROR 1365 22012: Division by 0
 INSERT INTO sale SELECT shelf + 10, 70 / sum(size) FROM lot GROUP BY shelf;
 --> ERROR 1365 22012: Division by 0
 INSERT INTO sale SELECT id + 10, part FROM ratio;
@@ -80,17 +115,20 @@ CREATE PROCEDURE skipped(a text, b int) BEGIN
     SET @step = 'format', r = format(1 / b, a);
     SET @step = 'trim', r = trim(1 / b FROM a);
     SET @step = 'json', r = json_contains(a, 1 / b);
+    SET @step = 'decimal', r = length(a) / (1 DIV b);
+    SET @step = 'integer', r = length(a) DIV (1 DIV b);
+    SET @step = 'zero', r = length(a) % (b DIV (b + 1));
     SET @step = 'deep', r = concat(a, concat(a, concat(a, concat(a, concat(a, concat(a, concat(a, concat(a, 1 / b))))))));
     SELECT rtrim(errors) AS errors;
   END;
 --> OK
 CALL skipped(NULL, 0);
 --> [errors text]
---> ""
+--> integer
 --> OK
 CALL skipped('1', 0);
 --> [errors text]
---> replace regexp format trim json deep
+--> replace regexp format trim json decimal integer zero deep
 --> OK
 
 -- A handler sees the warnings of a query.
@@ -100,9 +138,14 @@ BEGIN NOT ATOMIC
     SET @step = 'sum'; SELECT sum(1 / size) INTO r FROM lot;
     SET @step = 'where'; SELECT id INTO r FROM lot WHERE code = 2;
     SET @step = 'key'; SELECT id INTO r FROM lot WHERE code = 2 AND id = 1;
+    SET @step = 'order'; SELECT id INTO r FROM lot ORDER BY 1 / size LIMIT 1;
+    SET @step = 'group'; SELECT count(*) INTO r FROM lot WHERE code = 'x' GROUP BY 1 / size;
+    SET @step = 'having'; SELECT shelf INTO r FROM lot GROUP BY shelf HAVING 1 / sum(size);
+    SET @step = 'distinct'; SELECT DISTINCT 1 / size INTO r FROM lot WHERE code = 'x';
+    SET @step = 'with'; WITH parts AS (SELECT 1 / size AS part FROM lot LIMIT 9) SELECT sum(part) INTO r FROM parts;
     SET @step = 'set'; SET @r = (SELECT 1 / size FROM lot WHERE id = 2);
     SELECT rtrim(seen) AS seen;
   END;
 --> [seen text]
---> sum where set
---> OK, 3 affected
+--> sum where order group having distinct with set
+--> OK, 8 affected
