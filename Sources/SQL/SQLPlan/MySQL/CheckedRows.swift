@@ -57,7 +57,8 @@ struct CheckedRows: AnalyzerPart {
     let order = sorted.map { finished(isSorted ? intermediate(output($0)) : $0.withoutChecks) }
     select.targets = select.targets.map { [select] target in
       let isComputedAgain = onlyReturned && !isGrouped && select.distinct == .no && target.canBeRepeated
-      if isSorted, !isComputedAgain, let place = sorted.firstIndex(of: target), target.hasCheck || order[place].hasCheck {
+      if isSorted, !isComputedAgain, let place = sorted.firstIndex(of: target), target.hasCheck || order[place].hasCheck
+      {
         return order[place]
       }
       if stopsEarly, select.distinct != .no { return skipped.unchecked(target) }

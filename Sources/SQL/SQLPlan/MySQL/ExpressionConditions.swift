@@ -178,7 +178,9 @@ struct ExpressionConditions: AnalyzerPart {
       SQLError(mysql: 1916, "Got overflow when converting '\(text)' to \(target). Value truncated"))
   }
 
-  private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType, named name: String = Self.check) -> TypedExpression {
+  private func call(_ check: String, _ arguments: [TypedExpression], _ type: SQLType, named name: String = Self.check)
+    -> TypedExpression
+  {
     analyzer.checks.hasChecks = true
     let names = isStrict || isStoring ? [check] : [Self.onlyWarning, check]
     return typing.call(name, names.map { .text($0) } + arguments, type, isStoring ? .mysqlBrief : .mysqlCall)
