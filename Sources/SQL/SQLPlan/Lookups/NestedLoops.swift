@@ -302,11 +302,19 @@ struct NestedLoops {
     else { return nil }
     let earlier = order.prefix { $0 != id }
     paging.isInnerLoop = paging.followsLoops && !earlier.isEmpty
-    guard earlier.isEmpty || index.knowsSize || paging.isInnerLoop && conjuncts(on: id).isEmpty,
+    // Join keys would fetch all partners of the subquery's rows, so a table without statistics counts as large.
+    let isAssumedLarge =
+      !index.knowsSize && select.isOrdered && earlier.count == 1 && hasLimit(order[0]) && !hasOneRow(id)
+    guard earlier.isEmpty || index.knowsSize || isAssumedLarge || paging.isInnerLoop && conjuncts(on: id).isEmpty,
       paging.order.isEmpty || paging.isInnerLoop || earlier.allSatisfy(hasOneRow)
     else { return nil }
-    let found = search(id, without: Set(order).subtracting(earlier), first: FirstRows(paging, of: id, for: query))
+    var found = search(id, without: Set(order).subtracting(earlier), first: FirstRows(paging, of: id, for: query))
+    if isAssumedLarge { found?.rows = .infinity }
     return found?.rows ?? .infinity > Self.fewRows ? found : nil
+  }
+
+  private func hasLimit(_ id: Int) -> Bool {
+    if case .subquery(let source) = rewriter.rangeTable[id].source { source.limit != nil } else { false }
   }
 
   private func hasOneRow(_ id: Int) -> Bool {

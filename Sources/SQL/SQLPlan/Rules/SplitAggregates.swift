@@ -78,7 +78,8 @@ struct SplitAggregates {
     isWorthIt: (_ keys: [TypedExpression]) -> Bool
   ) -> Query? {
     let relations = rows.from.flatMap(\.relations)
-    guard case .select(var outer) = query.body, let keys = keys(of: Set(relations), query, outer, aggregates),
+    guard case .select(var outer) = query.body,
+      let (keys, carried) = keys(of: Set(relations), query, outer, aggregates),
       isWorthIt(keys), !keys.isEmpty || outer.groupBy.isEmpty
     else { return nil }
     var parts = aggregates.filter { !$0.isDistinct }
@@ -91,7 +92,7 @@ struct SplitAggregates {
     inner.targets = keys + parts.map { .aggregate($0.partial) }
     guard !inner.targets.isEmpty else { return nil }
     let position = (spelling?.position ?? []).map(\.expression).filter { $0.relations.isSubset(of: relations) }
-    inner.targets += position
+    inner.targets += carried + position
     guard rewriter.colocation(of: Query(inner)) != nil else { return nil }
     var island = Query(inner)
     if let order = spelling?.backwardOrder, order.map(\.expression) == keys { island.orderBy = order }
@@ -101,6 +102,7 @@ struct SplitAggregates {
     }
     let (node, columns) = rewriter.addIsland(island)
     var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
+    replacements.merge(zip(carried, columns.dropFirst(keys.count + parts.count))) { $1 }
     for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
       replacements[.aggregate(call)] = .aggregate(call.combining(column))
     }
@@ -113,13 +115,14 @@ struct SplitAggregates {
 
   /// If the keys alone order the groups, each of the first groups is also among the first ones of every partition that has it.
   private func orderOfFirstGroups(_ query: Query, _ outer: Select, by keys: [TypedExpression]) -> [SortKey]? {
-    guard rewriter.rules.contains(.splitLimit), query.limitPlusOffset != nil, spelling == nil,
+    guard rewriter.rules.contains(.splitLimit), query.limitPlusOffset != nil,
       query.ownRelations.count == 1, outer.condition == nil, outer.having == nil, !outer.hasWindows,
       outer.distinct == .no
     else { return nil }
     let order = query.orderBy.isEmpty ? outer.groupOrder(in: query) : query.orderBy
     let sortsAsItGroups = keys.map(\.type).allSatisfy {
-      $0.groupingFunction == nil && !$0.isFoldedText && $0.sqliteOrderCollation == $0.equalityCollation
+      $0.groupingFunction == nil && (!$0.isFoldedText || spelling != nil)
+        && $0.sqliteOrderCollation == $0.equalityCollation
     }
     return sortsAsItGroups && !keys.isEmpty && Set(keys) == Set(outer.groupBy)
       && Set(keys) == Set(order.map(\.expression))
@@ -127,9 +130,10 @@ struct SplitAggregates {
   }
 
   /// What the island must group by; nil if the rest of the query could tell its groups from their rows.
+  /// `carried` has the columns that come from the same row of a group as its `KeepSpelling.position`.
   private func keys(
     of relations: Set<Int>, _ query: Query, _ outer: Select, _ aggregates: [TypedExpression.AggregateCall]
-  ) -> [TypedExpression]? {
+  ) -> (keys: [TypedExpression], carried: [TypedExpression])? {
     let conditions = outer.from.flatMap(\.conditions) + [outer.condition].compactMap(\.self)
     guard !conditions.contains(where: \.isVolatile), !isUsedInSubqueries(relations, query) else { return nil }
     let values = outer.groupBy + aggregates.filter(\.isDistinct).flatMap { TypedExpression.aggregate($0).children }
@@ -146,9 +150,11 @@ struct SplitAggregates {
     keys += (spelling?.extraKeys ?? []).filter {
       !$0.relations.isEmpty && $0.relations.isSubset(of: relations) && $0.isPushable
     }
-    // Any other column is the same for all rows of a group.
-    keys += query.ownExpressions.flatMap { columns(in: $0, except: keys) }
-    return keys.withoutRepeats
+    // Any other column is the same for all rows of a group, or comes from its first row.
+    let others = query.ownExpressions.flatMap { columns(in: $0, except: keys) }
+    // Without keys, an empty partition would return NULL for them.
+    let areCarried = spelling != nil && !keys.isEmpty && relations.count == 1 && query.ownRelations.count == 1
+    return areCarried ? (keys.withoutRepeats, others.withoutRepeats) : ((keys + others).withoutRepeats, [])
   }
 
   private func isUsedInSubqueries(_ relations: Set<Int>, _ query: Query) -> Bool {
