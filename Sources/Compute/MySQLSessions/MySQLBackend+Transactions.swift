@@ -298,7 +298,8 @@ extension MySQLBackend {
     try await execute(bound) { rows, columns throws(SQLError) in
       guard all.count + rows.rowCount <= 1 else { throw SQLError(mysql: 1172, "Result consisted of more than one row") }
       for row in 0..<rows.rowCount {
-        all.append(zip(rows[row], columns).map { kept(MySQLValue($0, $1.type).keepingSign(of: $1.declaredType)) })
+        all.append(
+          zip(rows[row], columns).map { kept(MySQLValue($0, $1.type).forVariable(declaredAs: $1.declaredType)) })
       }
       if let row = all.first { try check(row) }
     }
@@ -324,7 +325,9 @@ extension MySQLBackend {
     let isLatin1 = value.type == .latin1Literal || value.type.hasLatin1Bytes && session.image.hasLatin1Bytes
     guard !isLatin1 || Repertoire.latin1.replacingMissing(in: text) == nil else { return .text(text) }
     var result: MySQLValue = isLatin1 ? .latin1(text) : .text(text)
-    if session.image.featureLevel >= FeatureLevel.castCollations { result.type.collation = value.type.folding }
+    if session.image.featureLevel >= FeatureLevel.castCollations {
+      result.type = value.type.narrowCollation == nil ? result.type.with(collation: value.type.folding) : value.type
+    }
     return result
   }
 
@@ -335,7 +338,7 @@ extension MySQLBackend {
       if case .constant(.string(let text), _) = expression {
         let number = session.state.mysqlSettings.collation
         let collation = number.flatMap { number in MySQLCollation.all.first { $0.number == number } } ?? .standard
-        return kept(MySQLValue(.text(text), .text.with(collation: collation.order)))
+        return kept(MySQLValue(.text(text), collation.narrowType ?? .text.with(collation: collation.order)))
       }
       if case .constant(.integer(let number), _) = expression { return .integer(number) }
       return nil

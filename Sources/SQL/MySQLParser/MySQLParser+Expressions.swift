@@ -257,7 +257,11 @@ extension MySQLParser {
       "utc_date", "utc_time", "current_user":
       guard next.key != "(" else { break }
       return sessionValue(word + "()") ?? .call(word)
-    case "n": if isString(next) { return introduced(.string(try string()), in: .standard) }
+    case "n":
+      guard isString(next) else { break }
+      let text = try string()
+      let sent = mode.contains(.latin1Client) ? String(validating: MySQLLatin1.bytes(text), as: UTF8.self) : nil
+      return introduced(.string(sent ?? text), in: .standard)
     case "_utf8", "_utf8mb3", "_utf8mb4", "_latin1", "_ascii":
       guard isString(next) else { break }
       place -= 1
@@ -338,8 +342,8 @@ extension MySQLParser {
       throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
     }
     guard !name.hasPrefix("@@") else { return value }
-    if programScope == nil, let order = session?(name)?.type.collation {
-      value = .call("_with_collation", value, .integer(Int(order.oid)))
+    if programScope == nil, let type = session?(name)?.type, let order = type.collation {
+      value = .call("_with_collation", value, .integer(Int(order.oid)), .integer(Int(type.modifier)))
     }
     guard assignedVariables.contains(name) else {
       // An unset variable stays NULL for the whole statement.

@@ -53,6 +53,11 @@ package struct MySQLParser {
     var lexer = MySQLLexer(Array(text.utf8), mode: mode)
     lexer.readsAllVersions = readsAllVersions
     tokens = try lexer.all()
+    if mode.contains(.latin1Client), ["create", "alter"].contains(tokens[0].key) {
+      lexer = MySQLLexer(lexer.withIntroducedStringsAsSent(tokens), mode: mode)
+      lexer.readsAllVersions = readsAllVersions
+      tokens = try lexer.all()
+    }
     isOlderView = Self.isView(text) && !Self.hasJoinsMark(text)
     (self.lexer, self.mode, self.session, self.arguments) = (lexer, mode, session, arguments)
     noteAssignedVariables(in: tokens[...])

@@ -152,6 +152,22 @@ package struct MySQLScript: Sendable {
 }
 
 extension MySQLLexer {
+  /// A latin1 client's text with `_utf8 x'c3a4'` for `_utf8'ä'`, because a stored definition is read without the client's character set.
+  func withIntroducedStringsAsSent(_ tokens: [Token]) -> [UInt8] {
+    let introducers = ["n", "_utf8", "_utf8mb3", "_utf8mb4", "_latin1", "_binary"]
+    var result = bytes
+    for (place, word) in tokens.enumerated().reversed() where introducers.contains(word.key) {
+      let strings = tokens[(place + 1)...].prefix { $0.kind == .string }
+      let sent = strings.flatMap { MySQLLatin1.bytes($0.text) }
+      guard let last = strings.last, sent.contains(where: { $0 >= 0x80 }),
+        word.key != "n" || tokens[place + 1].start == word.end && String(validating: sent, as: UTF8.self) != nil
+      else { continue }
+      let digits = sent.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+      result.replaceSubrange(word.start..<last.end, with: "\(word.key == "n" ? "_utf8" : word.key) x'\(digits)'".utf8)
+    }
+    return result
+  }
+
   func requoted(_ tokens: ArraySlice<Token>, quote: Unicode.Scalar) -> String {
     tokens.indices.map { place in
       let token = tokens[place]

@@ -42,8 +42,9 @@ extension MySQLType {
 }
 
 extension MySQLValue {
-  /// Keeps an integer unsigned if its declared type is, for a user variable.
-  package func keepingSign(of declared: MySQLType?) -> MySQLValue {
+  /// For a user variable: keeps an integer's lack of a sign, and a text's `narrowType`.
+  package func forVariable(declaredAs declared: MySQLType?) -> MySQLValue {
+    if Kind(type) == .text, let narrow = declared?.collation?.narrowType { return MySQLValue(value, narrow) }
     guard Kind(type) == .integer, let declared, declared.isUnsigned || declared.name == .bit else { return self }
     return MySQLValue(value, .unsignedBigint)
   }

@@ -32,10 +32,9 @@ extension Analyzer {
     columnLocations = [:]
     var having = try havingCondition(core, scope)
     clause = .orderBy
-    var orderBy: [SortKey] = []
-    for item in statement.orderBy {
+    let orderBy = try statement.orderBy.map { item throws(SQLError) in
       let key = try targetOrInput(item.expression, .orderBy, core, targets, columns, scope)
-      orderBy.append(try expressions.sortKey(item, key.assignedValue(in: targets) ?? key))
+      return try expressions.sortKey(item, key.assignedValue(in: targets) ?? key)
     }
     let otherLocations = columnLocations
     clause = .groupBy
@@ -45,6 +44,7 @@ extension Analyzer {
     }
     var groupBy: [TypedExpression] = []
     for key in sets.joined() where !groupBy.contains(key) { groupBy.append(key) }
+    VariableOrder(analyzer: self).warn(ofOrder: orderBy, groups: groupBy, beside: targets)
     // GROUP BY () creates one group, like an aggregate or HAVING alone.
     if groupBy.isEmpty, !core.groupBy.isEmpty, having == nil { having = .constant(.boolean(true), .bool) }
     try checkGroupingKeys(groupBy, at: core.groupBy.first.map { location($0) } ?? -1)

@@ -64,27 +64,41 @@ struct Literals: AnalyzerPart {
     return type
   }
 
-  /// Under `SET NAMES binary`, the literals of a function that counts characters or changes their case are bytes.
-  func arguments(_ values: [TypedExpression], of function: String) -> [TypedExpression] {
-    guard let changesCase = Self.characterFunctions[function], connection == .binary, mixed.isRevised else {
-      return values
-    }
-    let texts = values.filter { $0.kind == .text }
-    guard texts.allSatisfy({ $0.literal != nil && $0.type.collation ?? .binary == .binary }),
-      CharacterSetCalls(analyzer: analyzer).connection == .binary,
-      changesCase || texts.contains(where: { $0.literal?.textValue?.utf8.contains { $0 >= 0x80 } == true })
+  /// Whether `SET NAMES binary` applies.
+  var areBytes: Bool {
+    connection == .binary && CharacterSetCalls(analyzer: analyzer).connection == .binary && mixed.isRevised
+  }
+
+  /// If literals `areBytes`, a function that counts characters or changes their case gets bytes, also for texts computed from literals.
+  func arguments(_ values: [TypedExpression], of function: String) throws(SQLError) -> [TypedExpression] {
+    guard let changesCase = Self.characterFunctions[function], areBytes else { return values }
+    let texts = values.filter { $0.kind == .text && !$0.isNullLiteral }
+    guard texts.allSatisfy(isInConnectionCharacterSet),
+      changesCase || texts.contains(where: { $0.literal?.textValue?.utf8.contains { $0 >= 0x80 } != false })
     else { return values }
-    return values.map { value in
-      guard value.kind == .text, let text = value.literal?.textValue else { return value }
+    return try values.map { value throws(SQLError) in
+      guard texts.contains(value) else { return value }
+      guard let text = value.literal?.textValue else { return try typing.converted(value, to: .bytea) }
       return .constant(.blob(Array(text.utf8)), .binaryLiteral)
     }
+  }
+
+  private func isInConnectionCharacterSet(_ text: TypedExpression) -> Bool {
+    if case .call(let call) = text, !call.isRoutine, Self.encoders.contains(call.signature.name) { return true }
+    return text.type.collation ?? .binary == .binary && isCoercible(text)
+  }
+
+  /// Their results do not take the character set of their arguments.
+  private static let encoders = ["hex", "md5", "sha", "sha1", "sha2", "to_base64"].flatMap {
+    [$0, $0 + MySQLFunction.revisedSuffix]
   }
 
   /// With whether each changes the case.
   private static let characterFunctions = [
     "lower": true, "lcase": true, "upper": true, "ucase": true, "char_length": false, "character_length": false,
     "left": false, "right": false, "substr": false, "substring": false, "mid": false, "reverse": false, "lpad": false,
-    "rpad": false, "locate": false, "instr": false, "insert": false, "ord": false, "like": false,
+    "rpad": false, "locate": false, "instr": false, "insert": false, "ord": false, "like": false, "regexp": false,
+    "regexp_like": false, "regexp_substr": false, "regexp_instr": false, "regexp_replace": false,
   ]
 
   /// The operands that decide the collation of a result.
@@ -124,7 +138,7 @@ struct Literals: AnalyzerPart {
     return query.columns[index].isUntypedNull
   }
 
-  private func source(of value: TypedExpression) -> (query: Query, index: Int)? {
+  func source(of value: TypedExpression) -> (query: Query, index: Int)? {
     if case .subquery(let subquery) = value { return (subquery.query, 0) }
     guard case .column(let relation, let index, _) = value, analyzer.rangeTable.entries.indices.contains(relation)
     else { return nil }

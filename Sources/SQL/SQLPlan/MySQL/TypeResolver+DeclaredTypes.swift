@@ -50,7 +50,7 @@ extension TypeResolver {
   func assignedType(of value: TypedExpression) -> MySQLType? {
     switch value {
     case .column, .parameter: declaredType(of: value)
-    default: isUnsigned(value) ? .unsigned : nil
+    default: isUnsigned(value) ? .unsigned : mixed.narrowType(of: value)
     }
   }
 

@@ -232,18 +232,14 @@ extension TypeResolver {
       let value =
         try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       let order = try value.kind == .text && mixed.isRevised ? mysqlCollation([a[1]]) : nil
-      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base.with(collation: order) }
-      return sessionCall(
-        name,
-        [a[0], value]
-          + (value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type).literals + [
-            .integer(Int(order?.oid ?? 0))
-          ],
-        value.type)
+      let narrow = mixed.narrowType(of: a[1])?.collation?.narrowType
+      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = narrow ?? value.type.base.with(collation: order) }
+      let type = value.type == .int8 && isUnsigned(value) ? .unsignedBigint : narrow ?? latin1.marked(value).type
+      return sessionCall(name, [a[0], value] + type.literals + [.integer(Int(order?.oid ?? 0))], value.type)
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type =
-        analyzer.variableTypes[a[0]]
+        analyzer.variableTypes[a[0]] ?? a[1].type.narrowCollation?.narrowType
         ?? (a[1].type == .unknown
           ? .text : isUnsigned(a[1]) && a[1].kind == .integer ? .unsignedBigint : a[1].type.wide)
       // The default collation would also apply beside a column of PostgreSQL's dialect.

@@ -183,7 +183,8 @@ extension TypeResolver {
 
   /// The values in a type in which they can be compared. Literals give way to columns.
   func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
-    let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(values)))
+    let operands = mixed.withUntypedVariables(values)
+    let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(operands)))
     let type = try comparisonType(values)
     if MySQLValue.Kind(type).isTemporal { return try dateConversions.comparable(values, as: type, by: symbol) }
     // In MariaDB, a `json` column is a text in `utf8mb4_bin`.
@@ -375,7 +376,7 @@ extension TypedExpression {
     default: nil
     }
   }
-  fileprivate var isColumn: Bool { if case .column = self { true } else { false } }
+  var isColumn: Bool { if case .column = self { true } else { false } }
   var isNullLiteral: Bool { literal == .null }
   var isRoutineCall: Bool { if case .call(let call) = self { call.isRoutine } else { false } }
 

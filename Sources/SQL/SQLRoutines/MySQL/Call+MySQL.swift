@@ -164,7 +164,7 @@ extension Call {
       if !mysql.isTopLevel, names[place] == "row_count()" { value = .integer(rowCount) }
       if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
       if names[place] == "@@sql_mode", let modeText { value = .text(modeText) }
-      let isText = MySQLValue.Kind(value.type) == .text
+      let isText = MySQLValue.Kind(value.type) == .text && value.type.narrowCollation == nil
       let type = isText ? SQLType.text.with(collation: value.type.collation ?? .general) : value.type
       if variables[sql.sessionSlots[place]].type.collation != type.collation { forgetPlans() }
       set(sql.sessionSlots[place], Value(value.value, type))
@@ -194,7 +194,7 @@ extension Call {
     } else if let fit = routine.fits[target.slot] {
       set(target.slot, try fitted(value, from: source, fit))
     } else if name.hasPrefix("@") {
-      try ask(.setVariable(name, MySQLValue(value.stored, value.type).keepingSign(of: source)))
+      try ask(.setVariable(name, MySQLValue(value.stored, value.type).forVariable(declaredAs: source)))
     } else {
       set(target.slot, value)
     }

@@ -46,7 +46,7 @@ extension Interpreter {
   private func pass(_ value: Value, _ declared: MySQLType?, to receiver: StoredValue) throws(SQLError) {
     let output = FunctionOutput(place: Int(receiver.integerValue ?? 0), value: value, declared: declared)
     if let name = receiver.textValue {
-      try host.ask(.setVariable(name, MySQLValue(value.stored, value.type).keepingSign(of: declared)))
+      try host.ask(.setVariable(name, MySQLValue(value.stored, value.type).forVariable(declaredAs: declared)))
     } else if let caller = calls.last {
       try caller.receive(output)
     } else {

@@ -148,3 +148,33 @@ INSERT INTO ranged VALUES (1, 'ab'), (2, 'AB'), (3, 'Ab'), (4, 'aB');
 SELECT plain, min(-id) a FROM ranged GROUP BY plain ORDER BY max(id);
 --> [plain text | a int]
 --> ab | -4
+-- Casts and variables in ascii_bin or utf8mb3_bin give way only to a wider character set.
+CREATE TABLE width (id bigint PRIMARY KEY, one varchar(5) CHARSET ascii, three varchar(5) CHARSET utf8mb3, four varchar(5));
+INSERT INTO width VALUES (9007199254740993, 'A', 'A', 'A');
+SELECT small, basic, concat(basic, '') INTO @small, @basic, @computed FROM code;
+SELECT one = @small a, three = @small b, four = @small c, three = @basic d, four = @basic e, four = @computed f, @basic = 'A' g FROM width;
+SELECT four LIKE concat(@small, '%') a, four IN (@basic, 'x') b, four = CAST('a' AS char CHARSET ascii BINARY) c,
+  four = CAST(lower(four) AS char(3) CHARSET utf8mb3 BINARY) d, three = CAST('a' AS char CHARSET utf8mb3 BINARY) e FROM width;
+SET @copied = @small, @selected = (SELECT basic FROM code), @named = _utf8'a' COLLATE utf8_bin;
+SELECT @assigned := small AS a FROM code;
+CREATE FUNCTION count_small() RETURNS int RETURN (SELECT count(*) FROM width WHERE four = @small);
+SELECT four = @copied a, four = @selected b, four = @assigned c, count_small() d, four = @named e FROM width;
+SET NAMES utf8mb3 COLLATE utf8mb3_bin;
+SET @basic = 'a', @number = '9007199254740992';
+SELECT three = @basic a, four = @basic b, three = CAST('a' AS char) c, four = CAST('a' AS char) d, id = @number e FROM width;
+SET NAMES binary;
+SELECT upper(concat('a', id)) = 'a1' a, char_length(concat('ä', id)) b, 'ä' REGEXP '^..$' c, regexp_instr('äb', 'b') d,
+  upper(md5(plain)) = md5('A') e, hex(lower(concat(plain, 'B'))) = '6162' f, upper(letter) = 'a' g FROM code, (SELECT 'a' letter) d;
+-- An introducer names the bytes that the client has sent, also in a definition.
+SET NAMES latin1;
+CREATE VIEW sent AS SELECT _utf8'ä' a, hex(_binary'ä') b, char_length(_latin1'ä') c;
+CREATE FUNCTION sent_length() RETURNS int RETURN char_length(concat(_utf8mb4'ä', N'ö'));
+SELECT char_length(N'ä') a;
+SET NAMES utf8mb4;
+SELECT a, b, c, sent_length() d FROM sent;
+-- A part of a json column keeps its letter case beside another column.
+SELECT id, json_extract(doc, '$') = upper(plain) a, doc = upper(quoted) b FROM word;
+SET @key = 0;
+SELECT @key := id AS a FROM code ORDER BY @key;
+SELECT @@warning_count a;
+-- differs: the order by a variable that the query assigns depends on MariaDB's plan, so Kunlog warns
