@@ -15,3 +15,21 @@ INSERT INTO mark (id, n) VALUES (3, x'31');
 --> OK, 1 affected
 -- differs: MySQL reads another number, so it is refused
 --< ERROR 1235 42000: a string such as x'41' as a number is not supported
+
+CREATE TABLE flagged (id int PRIMARY KEY, b bit(8));
+--> OK
+SELECT count(json_array(b)) n FROM flagged;
+--> [n int]
+--> 0
+SELECT @@warning_count n;
+--> [n int]
+--> 0
+-- differs: Kunlog warns that a bit becomes a number; MariaDB writes invalid JSON
+--< [n int]
+--< 1
+SELECT count(json_array(b + 0)) n FROM flagged;
+--> [n int]
+--> 0
+SELECT @@warning_count n;
+--> [n int]
+--> 0

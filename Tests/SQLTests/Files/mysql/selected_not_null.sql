@@ -65,12 +65,15 @@ CREATE TABLE code (id int PRIMARY KEY, c char(3), b binary(2), wide binary(3), e
 --> OK
 INSERT INTO code VALUES (1, 'a', 'a', 'b', 'y');
 --> OK, 1 affected
-CREATE TABLE united SELECT c, b FROM code UNION SELECT c, wide FROM code;
---> ERROR 1050 42S01: Table 'united' already exists
-INSERT INTO united VALUES ('z ', 'z');
---> ERROR 1136 21S01: Column count doesn't match value count at row 1
-SELECT hex(c) c, hex(b) b FROM united;
---> ERROR 1054 42S22: Unknown column 'c' in 'SELECT'
+CREATE TABLE codes SELECT c, b FROM code UNION SELECT c, wide FROM code;
+--> OK, 2 affected
+INSERT INTO codes VALUES ('z ', 'z');
+--> OK, 1 affected
+SELECT hex(c) c, hex(b) b FROM codes;
+--> [c text | b text]
+--> 61 | 610000
+--> 61 | 620000
+--> 7A | 7A0000
 CREATE TABLE highest SELECT max(c) c, min(b) b, max(e) e FROM code;
 --> OK, 1 affected
 INSERT INTO highest VALUES ('z ', 'z', 1);

@@ -11,8 +11,10 @@ SELECT part * 3 AS whole FROM third;
 --> [whole decimal]
 --> 0.9999
 --> 2.0001
-SELECT part FROM above WHERE part * 3 > 2;
---> [part]
+SELECT part * 3 AS whole FROM above;
+--> [whole decimal]
+--> 0.9999
+--> 2.0001
 SELECT algorithm FROM information_schema.views WHERE table_name = 'third';
 --> [algorithm text]
 --> TEMPTABLE
