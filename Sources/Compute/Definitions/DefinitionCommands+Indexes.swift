@@ -104,7 +104,7 @@ extension DefinitionCommands {
           .featureNotSupported, "an index on the whole row of a partitioned table is not supported",
           hint: "Pass columns to the function.")
       }
-      try computedValues.checkReadsNoTable(value.expression, table: table.name, columns: table.columns)
+      try computedValues.checkExpression(value.expression, table: table.name, columns: table.columns)
     }
     if draft.needsTrialBeforeFill { try await checkRows(for: draft, in: table, scope) }
     try await build(draft, on: table, text: text, scope)

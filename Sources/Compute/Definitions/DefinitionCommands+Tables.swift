@@ -290,7 +290,7 @@ extension DefinitionCommands {
   }
 
   func columnType(_ name: TypeName, _ column: String, text: String) throws(SQLError) -> SQLType {
-    let type = try session.state.planner().resolve(name, text: text)
+    let type = try session.state.declaredType(name, text: text)
     guard type.isStorable else {
       throw SQLError(
         .featureNotSupported, "columns of type \(type.displayName) are not supported",
@@ -379,7 +379,7 @@ extension DefinitionCommands {
       else { continue }
       draft.columns[place].defaultExpression = try session.state.planner().generation(
         expression, column: declaration.name, table: draft.name, columns: columns, text: text)
-      try computedValues.checkReadsNoTable(
+      try computedValues.checkExpression(
         draft.columns[place].defaultExpression ?? "", table: draft.name, columns: columns)
     }
   }
@@ -417,6 +417,7 @@ extension DefinitionCommands {
       }
       let check = try session.state.planner().check(
         expression, table: draft.name, columns: columns, declared: MySQLTable.declaredTypes(in: draft), text: text)
+      session.state.warn(about: check.expression, table: draft.name, columns: columns)
       draft.checks.append(
         CheckDraft(
           name: constraint.name, column: check.column, expression: check.expression,

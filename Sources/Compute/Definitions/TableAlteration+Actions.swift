@@ -115,7 +115,7 @@ extension TableAlteration {
     if let expression = declaration.generation {
       column.defaultExpression = try planner.generation(
         expression, column: name, table: table.name, columns: table.columns + [column.definition], text: text)
-      try definitions.computedValues.checkReadsNoTable(
+      try definitions.computedValues.checkExpression(
         column.defaultExpression ?? "", table: table.name, columns: table.columns)
     }
     let (value, isVolatile) = try await missingValue(declaration, column)

@@ -40,7 +40,7 @@ extension TypeCommands {
   }
 
   private func storable(_ name: TypeName, text: String) throws(SQLError) -> SQLType {
-    let type = try session.state.planner().resolve(name, text: text)
+    let type = try session.state.declaredType(name, text: text)
     guard type.isStorable else {
       throw SQLError(
         .featureNotSupported, "type \(type.displayName) in this place is not supported",

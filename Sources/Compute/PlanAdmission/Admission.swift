@@ -19,6 +19,8 @@ package final class Admission {
   package let transactions: TransactionControl
   let lockCommands: TableLockCommands
   package let cursors: OpenCursors
+  /// The start of the client's last statement that got each warning. Its retries and routines do not repeat the warning.
+  private var warnedMicroseconds: [Approximation: Int64] = [:]
   /// The materialized view that the running statement fills.
   package var filledView: ObjectID?
   /// The tables whose changes subscribers can apply, as of an index of the catalog.
@@ -36,6 +38,10 @@ package final class Admission {
 
   package func admit(_ analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
     enter(try check(analyzed), scope)
+    for found in analyzed.dependencies.approximations where warnedMicroseconds[found] != session.statementMicroseconds {
+      warnedMicroseconds[found] = session.statementMicroseconds
+      session.warn(of: found)
+    }
   }
 
   /// The same without privileges, for a step of the running statement.

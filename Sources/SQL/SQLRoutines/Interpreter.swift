@@ -31,6 +31,8 @@ package final class Interpreter {
   private var routines: [ObjectID: Routine] = [:]
   private var casts: [[SQLType]: ExpressionPlan] = [:]
   private var allowed: Set<ObjectID> = []
+  /// The warnings that the statement has got.
+  var warned: Set<Approximation> = []
 
   package init(host: any RoutineHost, _ planner: Planner) { (self.host, self.planner) = (host, planner) }
 
@@ -43,6 +45,7 @@ package final class Interpreter {
         session.user, session.database, session.timeZone, session.settings["datestyle"] ?? "",
         String(conversion.modes.rawValue),
       ] + session.searchPath
+    warned = []
     generation += 1
     for call in calls { call.forgetPlans() }
   }
@@ -56,10 +59,12 @@ package final class Interpreter {
     -> StoredValue
   {
     let routine = try routine(id)
-    let types: [SQLType] =
+    var types: [SQLType] =
       types.composite?.attributes.map { field in
         UInt32(field.name).map { planner.image.described(SQLType(oid: $0)) } ?? field.type
       } ?? [.void]
+    // The result, the state and the items come first.
+    if types.count > 3, routine.function.collectsRecords { types[2] = types[2].withFieldDomains(types[3...]) }
     let function = routine.function
     guard function.result != .trigger else {
       throw SQLError(.featureNotSupported, "trigger functions can only be called as triggers")

@@ -96,6 +96,7 @@ final class ExpressionPlan {
   let places: [(slot: Int, field: Int?)]
   let target: SQLType?
   let clockLiteral: ClockLiteral?
+  let approximations: [Approximation]
   let literalSettings: LiteralSettings?
   let collation: TextCollation?
   private let used: [(slot: Int, type: SQLType)]
@@ -124,6 +125,7 @@ final class ExpressionPlan {
     }
     (expression, direct, self.places, self.target) = (planned, planned?.direct, places, target)
     clockLiteral = planned?.dependencies.clockLiteral
+    approximations = planned?.dependencies.approximations ?? []
     used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }
     declared = (variables.declaredTypes, variables.fieldTypes)
     (environment, generation) = (interpreter.environment, interpreter.generation)

@@ -298,7 +298,7 @@ extension Analyzer {
         throw failure(.syntaxError, "subquery must return only one column", at: subquery.location).caused(
           by: .subqueryColumnCount)
       }
-      try domains.checkElements([.subquery(TypedSubquery(kind: .scalar, query: query))], at: subquery.location)
+      domains.noteElements([.subquery(TypedSubquery(kind: .scalar, query: query))])
       let element = query.columns[0].type.paddedBase
       guard let type = element.isArray ? element : element.arrayType else {
         throw failure(

@@ -130,6 +130,7 @@ extension Analyzer {
   }
 
   private func checkGroupingKeys(_ keys: [TypedExpression], at location: SourceLocation) throws(SQLError) {
+    expressions.transactionIDs.note(keys: keys)
     if keys.contains(where: { $0.contains(intoQueries: false) { if case .aggregate = $0 { true } else { false } } }) {
       throw failure(.groupingError, "aggregate functions are not allowed in GROUP BY", at: location)
     }

@@ -68,6 +68,11 @@ package struct PlanDependencies: Sendable, Hashable {
   var readsStatementTime = false
   /// See `ValueDomains.request`.
   var needsDomains = false
+  /// Whether `pg_typeof` or a polymorphic routine gets a value of a domain.
+  var passesDomain = false
+  /// See `TransactionIDs`.
+  var (readsXmin, castsToXid8) = (false, false)
+  package internal(set) var approximations: [Approximation] = []
   package var clockLiteral: ClockLiteral?
   /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
@@ -103,6 +108,7 @@ package struct PlanDependencies: Sendable, Hashable {
       self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
     }
     modes.formUnion(other.modes)
+    for approximation in other.approximations { note(approximation) }
     needsDomains = needsDomains || other.needsDomains
     mysqlSettings = mysqlSettings ?? other.mysqlSettings
     clockLiteral = clockLiteral ?? other.clockLiteral

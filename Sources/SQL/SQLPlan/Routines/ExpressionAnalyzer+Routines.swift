@@ -12,6 +12,7 @@ struct RoutineCall {
   var result: SQLType
   /// Of an aggregate.
   var state = SQLType.void
+  var stateDomain: SQLType?
 
   /// The name of a single OUT parameter.
   var columnName: String? {
@@ -245,7 +246,8 @@ extension ExpressionAnalyzer {
       return input.isSpread ? .array(values, type) : values[0]
     }
     func domain(_ declared: SQLType) -> SQLType? {
-      guard declared.isPolymorphic, !declared.isPolymorphicRange, !function.isAggregate, domains.request(for: given)
+      if declared.hasDomain, function.hasPolymorphicHelper(in: planner.image) { return declared }
+      guard declared.isPolymorphic, !declared.isPolymorphicRange, domains.request(for: given)
       else { return nil }
       let family = inputs.filter { $0.type.isPolymorphic && $0.type.isCompatibleFamily == declared.isCompatibleFamily }
       let element = domains.element(
@@ -253,15 +255,17 @@ extension ExpressionAnalyzer {
         family.flatMap(\.values))
       return typing.isArrayPolymorphic(declared) ? element?.arrayType : element
     }
+    let state = resolved(function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) } ?? .void)
     var call = RoutineCall(
       function: function, arguments: arguments, places: function.arguments.indices.map(targets.firstIndex),
       result: try result(of: function) { type throws(SQLError) in
         if let found = domain(type) { found } else { try concrete(type) }
       },
-      state: try concrete(resolved(function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) } ?? .void)),
+      state: try concrete(state), stateDomain: domain(state),
       collation: !function.isMySQL && ExtensionLetters(analyzer: analyzer).routinesTakeCollations
         ? try typing.collations(of: given).first : nil)
     for (place, input) in inputs.enumerated() { call.domains[place] = domain(input.type) }
+    if !call.domains.isEmpty { analyzer.dependencies.passesDomain = true }
     return call
   }
 

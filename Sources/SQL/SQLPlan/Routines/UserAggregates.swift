@@ -7,7 +7,14 @@ import SQLTypes
 
 extension FunctionDefinition {
   /// Whether the elements of the array are records of the arguments, not the only argument itself.
-  fileprivate var collectsRecords: Bool { traits["elements"] == "records" }
+  package var collectsRecords: Bool { traits["elements"] == "records" }
+
+  /// Whether it is an aggregate whose state or final function is a user's polymorphic one.
+  func hasPolymorphicHelper(in image: Image) -> Bool {
+    ["sfunc", "finalfunc"].compactMap { traits[$0].flatMap { UInt32($0) } }.contains {
+      image.functions[ObjectID(rawValue: $0)]?.inputs.contains(where: \.type.isPolymorphic) == true
+    }
+  }
 
   /// The function that the interpreter runs.
   package var runnable: FunctionDefinition {
@@ -16,6 +23,18 @@ extension FunctionDefinition {
     fold.arguments = [.init(name: "state", type: .anyelement), .init(name: "items", type: .anyarray)]
     if !collectsRecords { fold.arguments.append(.init(name: "item", type: .anyelement)) }
     return fold
+  }
+}
+
+extension SQLType {
+  /// This array of records, where the fields have the domains among these types.
+  package func withFieldDomains(_ types: ArraySlice<SQLType>) -> SQLType {
+    guard let fields = elementType?.composite?.attributes else { return self }
+    return SQLType.record(
+      of: zip(fields, types).map {
+        .init(name: $0.name, type: $1.hasDomain && $1.plain.oid == $0.type.plain.oid ? $1 : $0.type)
+      }
+    ).arrayType ?? self
   }
 }
 
@@ -143,7 +162,13 @@ extension ExpressionAnalyzer {
       collected.arguments = [.coalesce(call.arguments, location: -1)]
     }
     let initial = fold.function.traits["initcond"].map(StoredValue.text) ?? .null
-    let element = fold.function.collectsRecords ? [] : [TypedExpression.constant(.null, fold.arguments[0].type)]
+    // NULLs after the state and the items carry the arguments' types.
+    let inputs = fold.domains
+    let element =
+      fold.function.collectsRecords && inputs.isEmpty
+      ? [] : fold.arguments.map { TypedExpression.constant(.null, $0.type) }
+    fold.domains = Dictionary(uniqueKeysWithValues: inputs.map { ($0.key + 2, $0.value) })
+    fold.domains[0] = fold.stateDomain
     fold.arguments =
       [try typing.coerce(.constant(initial, .unknown), to: fold.state, .explicit), try function(collected, scope)]
       + element

@@ -128,8 +128,10 @@ CREATE DOMAIN pair AS int[];
 SELECT ARRAY['{1,2}'::pair]::text = '{{1,2}}' AS nested;
 --> [nested bool]
 --> f
--- differs: arrays of a domain over an array are refused
---< ERROR 0A000: an array of a domain over an array is not supported
+-- differs: arrays of a domain over an array get another dimension, with a warning
+--< [nested bool]
+--< t
+SELECT to_json(ARRAY['{1,2}'::pair]);
 CREATE MATERIALIZED VIEW pairs AS SELECT '{1,2}'::pair;
 --> SELECT 1
 DROP DOMAIN pair CASCADE;

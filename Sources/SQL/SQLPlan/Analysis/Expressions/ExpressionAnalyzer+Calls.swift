@@ -407,6 +407,7 @@ extension ExpressionAnalyzer {
       isDescending = name == ">"
     }
     try checkOrdering(expression.type, at: location(item.expression, item.location))
+    transactionIDs.note(keys: [expression])
     let nullsFirst: Bool
     switch item.nulls {
     case .first: nullsFirst = true

@@ -20,6 +20,7 @@ extension ExpressionAnalyzer {
     case (.table(let table), Self.tableOIDColumn): value = hidden(name, .oid, of: id, table)
     case (.table(let table), "ctid"): value = try place(of: id, table, item, at: location)
     case (.table(let table), "xmin"):
+      analyzer.dependencies.readsXmin = true
       let sum = try hash(analyzer.requireReading(item.columns).map(\.expression), at: location)
       let version = typing.call("xmin", [sum], .xid, .inline("($1 & 4294967295)"))
       let isThere = item.mayBeMissing ? TypedExpression.isNull(key(of: id, table)[0], isNegated: true) : nil

@@ -21,9 +21,10 @@ struct ExpressionAnalyzer: AnalyzerPart {
   private func analyzeOnce(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
     if let stored = expression.storedContent { return try analyzer.analyze(stored: stored, scope) }
-    if analyzer.modes.isEmpty { return try typing.collated(resolve(expression, scope)) }
+    if analyzer.modes.isEmpty { return try transactionIDs.noting(typing.collated(resolve(expression, scope))) }
     let effects = ModeEffects(analyzer: analyzer)
-    return try effects.applied(to: typing.collated(resolve(effects.transformed(expression), scope)))
+    return try effects.applied(
+      to: transactionIDs.noting(typing.collated(resolve(effects.transformed(expression), scope))))
   }
 
   private func resolve(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
@@ -39,7 +40,8 @@ struct ExpressionAnalyzer: AnalyzerPart {
     case .parameter(let number, let location): return try parameter(number, at: location)
     case .cast(let value, let typeName, let location):
       let target = try typing.type(typeName)
-      return try domains.cast(castExpression(value, target, scope, at: location), to: target)
+      return try transactionIDs.cast(
+        domains.cast(castExpression(value, target, scope, at: location), to: target), to: typeName)
     case .binary(let name, let left, let right, let location):
       return try binary(name, left, right, scope, at: location)
     case .quantified(let name, let isAll, let left, let right, let location):

@@ -115,7 +115,7 @@ struct ValueDomains: AnalyzerPart {
     return type(of: array).withoutDomain.elementType
   }
 
-  private func values(at column: Int, of query: Query) -> [TypedExpression] {
+  func values(at column: Int, of query: Query) -> [TypedExpression] {
     switch query.body {
     case .select(let select): Array(select.targets.dropFirst(column).prefix(1))
     case .values(let rows): rows.flatMap { $0.dropFirst(column).prefix(1) }
@@ -127,9 +127,10 @@ struct ValueDomains: AnalyzerPart {
 
   /// Whether all domains are known. The expressions that shards store keep one translation, so they get no marks.
   private var areMarked: Bool {
-    planner.marksDomains && mysql == nil
-      && ![.check, .generation, .indexExpression, .indexPredicate].contains(analyzer.clause)
+    planner.marksDomains && mysql == nil && !isInTableDefinition
   }
+
+  var isInTableDefinition: Bool { [.check, .generation, .indexExpression, .indexPredicate].contains(analyzer.clause) }
 
   /// Whether the domains of these values are known. If they may have any, the statement is analysed again with marks.
   func request(for values: [TypedExpression]) -> Bool {
@@ -159,18 +160,18 @@ struct ValueDomains: AnalyzerPart {
   func cast(_ value: TypedExpression, to target: SQLType) throws(SQLError) -> TypedExpression {
     let marked = declaring(value, as: target)
     guard areMarked, target.modifier < 0, value.type.modifier >= 0, value.type.oid == target.oid else { return marked }
+    if target.keepsBlanks, target.isArray { return try typing.coerce(marked, to: target, .implicit) }
     let limited: [SQLType] = [.numeric, .varchar, .varbit, .time, .timetz, .timestamp, .timestamptz, .interval]
     guard limited.contains(target.elementType ?? target) else { return try blanks.withoutLength(marked) }
     return typing.retyped(marked, value.type.with(modifier: -1))
   }
 
-  /// PostgreSQL makes each of these values one element of an array, where Kunlog would add a dimension.
-  func checkElements(_ values: [TypedExpression], at location: SourceLocation) throws(SQLError) {
+  /// PostgreSQL makes each of these values one element of an array, where Kunlog adds a dimension.
+  func noteElements(_ values: [TypedExpression]) {
     guard values.first?.type.isArray == true, request(for: values), let domain = common(values),
       domain != domain.withoutDomain
     else { return }
-    throw unsupported(
-      "an array of a domain over an array", at: location, hint: "Cast the elements to the domain's base type.")
+    analyzer.dependencies.note(.arrayOfDomainArrays)
   }
 
   private func needsMark(_ type: SQLType) -> Bool {
@@ -214,7 +215,11 @@ struct ValueDomains: AnalyzerPart {
 
   /// The oid that `pg_typeof` returns; nil if it is that of the value's own type.
   func shownOID(of value: TypedExpression, at location: SourceLocation) throws(SQLError) -> UInt32? {
-    if request(for: [value]), case let declared = type(of: value), declared.hasDomain { return declared.oid }
+    if request(for: [value]), case let declared = type(of: value), declared.hasDomain {
+      analyzer.dependencies.passesDomain = true
+      return declared.oid
+    }
+    transactionIDs.noteType(of: value)
     var hasNoOID = value.type.elementType?.composite?.relationOID != nil
     if case .column(let relation, _, _)? = value.wholeRowFields?.first,
       case .virtual(let source) = analyzer.rangeTable[relation].source
