@@ -32,7 +32,7 @@ package struct MySQLVariables: Sendable {
   private(set) var clientEncoding = ClientEncoding.utf8
   private(set) var resultEncoding = ClientEncoding.utf8
   private(set) var resultCollation = MySQLCollation.standard
-  /// Whether `character_set_connection` has other characters than the client's character set.
+  /// Whether `character_set_connection` can change the characters or bytes of a client's literal.
   private(set) var convertsLiterals = false
 
   func value(_ name: String) -> MySQLValue? {
@@ -198,9 +198,9 @@ package struct MySQLVariables: Sendable {
     default: break
     }
     values["@@" + name] = value
-    convertsLiterals =
-      Repertoire(characterSet: self.text("character_set_client"))
-      != Repertoire(characterSet: self.text("character_set_connection"))
+    let client = Repertoire(characterSet: self.text("character_set_client"))
+    let connection = Repertoire(characterSet: self.text("character_set_connection"))
+    convertsLiterals = client != connection && (client, connection) != (.utf8mb3, .unicode)
   }
 
   private static let synonyms = [

@@ -7,8 +7,37 @@ struct MixedComparisons: AnalyzerPart {
 
   private static func isString(_ value: TypedExpression) -> Bool { value.kind == .text || value.kind == .bytes }
 
+  /// Beside a number or date, `N'5'` needs no collation. As a plain literal it takes the column's type, so the index applies.
+  func withPlainLiterals(_ values: [TypedExpression]) -> [TypedExpression] {
+    guard values.contains(where: { $0.type.collation == .general }),
+      values.contains(where: { $0.kind.isNumber || $0.kind.isTemporal }), mixed.isRevised,
+      analyzer.literals.collation != .general
+    else { return values }
+    return values.map {
+      guard case .constant(let text, .text) = $0, !text.isNull, $0.type.collation == .general else { return $0 }
+      return .constant(text, .unknown)
+    }
+  }
+
+  /// Does for IN what `MixedCollations.indexedEquality` does for `=`.
+  private func indexedList(_ operands: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    let (column, items) = (operands[0], operands.dropFirst())
+    guard let order = column.type.folding, let exact = items.first(where: { $0.type.collation == .padded }),
+      items.allSatisfy({ $0.kind == .text && $0.type != .json && $0.relations.isEmpty && !$0.isVolatile }),
+      try mixed.indexedEquality(column, exact) != nil, try typing.mysqlCollation(operands, isCompared: true) == .padded
+    else { return nil }
+    let keys = try items.map { item throws(SQLError) in
+      TypedExpression.collate(try typing.converted(item, to: .text), order)
+    }
+    let values = try typing.comparable(operands)
+    return .and([
+      .inList(column, keys, isNegated: false), .inList(values[0], Array(values.dropFirst()), isNegated: false),
+    ])
+  }
+
   /// IN compares each item by its own type, so `'b' IN ('a', 1)` is false. nil if one type serves for all.
   func inList(_ operands: [TypedExpression], isNegated: Bool) throws(SQLError) -> TypedExpression? {
+    if !isNegated, let indexed = try indexedList(operands) { return indexed }
     let (value, items) = (operands[0], operands.dropFirst())
     let mayMeetDates = (value.kind == .time || value.kind.isNumber) && analyzer.hasRevisedDates
     func isAlike(_ item: TypedExpression) -> Bool {
