@@ -185,6 +185,7 @@ package final class Interpreter {
   func convert(_ value: Value, to type: SQLType, isExact: Bool = false) throws(SQLError) -> Value {
     if value.type.isSame(as: type) { return value }
     if value.isNull, type == type.withoutDomain { return Value(.null, type) }
+    if value.type.withoutDomain.isSame(as: type) { return Value(value.stored, type) }
     if value.type.isOpenRecord, let text = value.scalar.textValue, type.isRow {
       return Value(try TypeInput.parse(text, as: type, context: Value.storing), type)
     }

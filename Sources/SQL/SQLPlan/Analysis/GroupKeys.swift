@@ -18,7 +18,7 @@ struct GroupKeys: AnalyzerPart {
         if let found = known[item] {
           key = found
         } else {
-          key = try analyzer.targetOrInput(item, .groupBy, core, targets, columns, scope)
+          key = domains.unmarked(try analyzer.targetOrInput(item, .groupBy, core, targets, columns, scope))
           known[item] = key
         }
         if !set.contains(key) { set.append(key) }

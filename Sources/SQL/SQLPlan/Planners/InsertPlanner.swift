@@ -357,6 +357,7 @@ struct InsertPlanner {
   {
     if case let type = table.columns[index].type, type.hasDomain,
       statement.fillsNewTable || analyzer.planner.image.materializedViews[table.id] != nil
+        || analyzer.domains.needsNoCheck(value, for: type)
     {
       return try analyzer.typing.coerce(value, to: value.type.hasDomain ? value.type : type.plain, .implicit)
     }

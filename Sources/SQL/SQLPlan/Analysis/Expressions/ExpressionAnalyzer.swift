@@ -11,7 +11,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
   /// Resolves an expression in a scope.
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     let uses = analyzer.latin1Uses
-    let value = try analyzeOnce(expression, scope)
+    let value = domains.withoutUnusedMarks(try analyzeOnce(expression, scope), of: expression)
     guard uses != analyzer.latin1Uses, let unified = try latin1.unified(expression, scope, since: uses) else {
       return value
     }

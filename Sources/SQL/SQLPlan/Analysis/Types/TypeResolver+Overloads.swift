@@ -48,6 +48,7 @@ extension TypeResolver {
     var element: SQLType?
     for (type, argument) in zip(candidate.types, arguments) where argument.oid != SQLType.unknown.oid {
       let isCompatible = type.oid == SQLType.anycompatible.oid || type.oid == SQLType.anycompatiblearray.oid
+      let argument = argument.isArrayOfScalarDomain ? argument.plain : argument
       let found: SQLType?
       if isArrayPolymorphic(type) {
         found = argument.elementType?.base
@@ -108,6 +109,7 @@ extension TypeResolver {
     places: [SourceLocation] = []
   ) throws(SQLError) -> TypedExpression.Call {
     try requireLevel(candidate.signature.featureLevel, for: candidate.signature.name, at: location)
+    let arguments = domains.operands(arguments, of: candidate)
     var element: SQLType?
     for (type, argument) in zip(candidate.types, arguments) where argument.type.oid != SQLType.unknown.oid {
       if isArrayPolymorphic(type) { element = element ?? argument.type.elementType?.base }

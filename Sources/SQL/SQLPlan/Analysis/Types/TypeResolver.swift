@@ -45,7 +45,8 @@ struct TypeResolver: AnalyzerPart {
     if let domain = target.definition?.domain, target.withoutDomain != target {
       return try domainValue(expression, target, domain, context, at: location)
     }
-    let expression = expression.type == .unsignedBigint ? unsigned(expression, for: target, context) : expression
+    var expression = expression.type == .unsignedBigint ? unsigned(expression, for: target, context) : expression
+    if context != .implicit, target.category == .string { expression = domains.withLengths(expression) }
     let source = expression.type
     if source.isPadded || target.keepsBlanks,
       let value = try blanks.coerce(expression, to: target, context, at: location)
@@ -69,6 +70,7 @@ struct TypeResolver: AnalyzerPart {
       return .call(TypedExpression.Call(signature: signature, arguments: [expression], type: target))
     }
     if source.oid == SQLType.recordArray.oid, target.oid == source.oid, !target.hasFields(of: source) {
+      if let rows = domains.rows(expression, as: target) { return rows }
       throw failure(.datatypeMismatch, "arrays of records with different fields cannot be matched", at: location)
     }
     if target.modifier < 0, target.ofBaseElements.modifier >= 0, source.oid != target.oid {

@@ -156,6 +156,21 @@ struct ValueDomains: AnalyzerPart {
     return .call(.init(signature: signature, arguments: [value], type: value.type))
   }
 
+  /// The value as a key of GROUP BY, or as an operand.
+  func unmarked(_ value: TypedExpression) -> TypedExpression {
+    guard areMarked, case .call(let call) = value, call.signature.name == Self.mark else { return value }
+    return unmarked(call.arguments[0])
+  }
+
+  /// Drops the operands' marks unless they decide its type. Then `lower(mail::text)` matches `lower(mail)` in GROUP BY and DISTINCT.
+  func withoutUnusedMarks(_ value: TypedExpression, of written: Expression) -> TypedExpression {
+    guard areMarked, !planner.image.types.isEmpty, value.type.composite == nil else { return value }
+    // A merged column must equal the one that `*` gives.
+    if case .column = written { return value }
+    let plain = value.mapChildren(unmarked)
+    return plain != value && type(of: plain) == type(of: value) ? plain : value
+  }
+
   /// The result of an explicit cast. A cast to `numeric` changes no value of `numeric(5, 2)`, but a new column must not get that scale.
   func cast(_ value: TypedExpression, to target: SQLType) throws(SQLError) -> TypedExpression {
     let marked = declaring(value, as: target)
