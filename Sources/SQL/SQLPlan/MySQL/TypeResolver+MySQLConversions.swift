@@ -182,8 +182,9 @@ extension TypeResolver {
   }
 
   /// The values in a type in which they can be compared. Literals give way to columns.
-  func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
-    let operands = mixed.withUntypedVariables(values)
+  func comparable(_ written: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
+    let plain = MixedComparisons(analyzer: analyzer).withPlainLiterals(written)
+    let operands = mixed.withUntypedVariables(plain)
     let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(operands)))
     let type = try comparisonType(values)
     if MySQLValue.Kind(type).isTemporal { return try dateConversions.comparable(values, as: type, by: symbol) }
