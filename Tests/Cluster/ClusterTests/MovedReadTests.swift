@@ -40,5 +40,8 @@ extension SecondLane {
 
     @Test("Reports, exported snapshots and parallel dumps see one moment, beside transfers and moves")
     func snapshots() throws { try Cluster.shared().run(script: "snapshots") }
+
+    @Test("MySQL's snapshot refuses a moved row or piece only if it could show a row twice")
+    func displaced() throws { try Cluster.shared().run(script: "displaced") }
   }
 }

@@ -106,6 +106,10 @@ extension SQLiteEngine {
       throw error
     }
     for view in transaction.views.values { view.dropChanges() }
+    // The coordinator takes such rows for written ones, so it does not ask this shard last.
+    if !isAlone, changed.isEmpty, transaction.views.values.contains(where: \.skipsUnchangedRows) {
+      transaction.keepsLocks = true
+    }
     transaction.isSealed = !changed.isEmpty || transaction.keepsLocks || isChecked && protectsReads(id)
     (transaction.sealed, transaction.commitsAlone) = (written, isAlone)
     return changed

@@ -72,3 +72,9 @@ INSERT INTO reading VALUES (3);
 SELECT day, COUNT(*) AS n FROM reading;
 --> [day int | n int]
 --> 5 | 5
+SELECT name, amount, COUNT(*) AS n FROM visit GROUP BY name LIMIT 1;
+--> [name text | amount int | n int]
+--> Ann | 9 | 3
+SELECT name, amount, MAX(id) AS last FROM visit GROUP BY name ORDER BY name DESC LIMIT 1;
+--> [name text | amount int | last int]
+--> Bob | 8 | 6

@@ -87,6 +87,25 @@ SELECT COUNT(*) AS n FROM visit;
 --> [n int]
 --> 6
 -- differs in pieces: a row without a key cannot be followed to another piece
---< ERROR 1213 40001: a row that this transaction has written was moved to another piece after its snapshot
+--< ERROR 1213 40001: Deadlock found when trying to get lock; try restarting transaction (a row that this transaction has written was moved aft
+COMMIT;
+--> OK
+-- A row without a key stays the same row when its unique value shifts.
+-- unpartitioned: a row that changes its partition is another row
+CREATE TABLE seat (cart int NOT NULL, place int UNIQUE, amount int, FOREIGN KEY (cart) REFERENCES cart (id) ON DELETE CASCADE);
+--> OK
+INSERT INTO seat SELECT id, id, 0 FROM cart ORDER BY id;
+--> OK, 6 affected
+START TRANSACTION WITH CONSISTENT SNAPSHOT;
+--> OK
+-- session: b
+UPDATE seat SET place = place - 1 WHERE place < 5;
+--> OK, 4 affected
+-- session: main
+UPDATE seat SET amount = 1 WHERE place < 2;
+--> OK, 2 affected
+SELECT GROUP_CONCAT(place, ':', amount ORDER BY place) AS items FROM seat;
+--> [items text]
+--> 0:1,1:1,3:0,4:0,5:0,6:0
 COMMIT;
 --> OK
