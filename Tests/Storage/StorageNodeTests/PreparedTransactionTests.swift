@@ -196,6 +196,25 @@ struct PreparedTransactionTests {
     await shard.finish()
   }
 
+  @Test("A row that MySQL's UPDATE leaves unchanged stays locked until the decision")
+  func unchangedRow() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1)
+    _ = try await shard.insert(1, "one")
+    shard.metadata.isSilent = true
+    let transaction = shard.newID()
+    let update = shard.request("UPDATE t1 SET name = name WHERE id = 1", in: transaction, locking: .keyedRows)
+    update.fragments[0].counting = .init(changed: 1, unchanged: 1)
+    _ = try await shard.answers(update)
+    #expect(try await prepare(shard, transaction))
+    let second = shard.request("DELETE FROM t1", in: shard.newID(), commits: true)
+    second.lockTimeoutMilliseconds = 20
+    let refused = await #expect(throws: ShardFailure.self) { try await shard.answers(second) }
+    #expect(refused == .statement(SQLError(.lockNotAvailable, "canceling statement due to lock timeout"), nil))
+    await shard.finish()
+  }
+
   @Test(
     "Locks that others depend on outlast the first phase without changes, and a new leader says that it has lost them")
   func keptLocks() async throws {
