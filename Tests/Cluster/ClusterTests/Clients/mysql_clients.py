@@ -576,6 +576,8 @@ def plans_and_status() -> None:
         same([row[2:8] for row in ask(session, "EXPLAIN PARTITIONS " + sql)], [wanted])
     ask(session, "CREATE TABLE bay (hall char(1), n int, note text, PRIMARY KEY (hall, n))")
     same(ask(session, "EXPLAIN SELECT * FROM bay WHERE hall > 'a' OR (hall = 'a' AND n >= 2)")[0][5:7], ("PRIMARY", "8"))
+    ask(session, "SET @exact = 'a' COLLATE utf8mb4_bin")
+    same(ask(session, "EXPLAIN SELECT * FROM lot WHERE kind IN (@exact, 'b')")[0][5:7], ("by_kind", "43"))
     before = dict(ask(session, "SHOW GLOBAL STATUS"))
     for other in [connect() for _ in range(3)]:
         ask(other, "DELETE FROM lot")

@@ -6,9 +6,11 @@ INSERT INTO tag VALUES (1, '2020-01-01', 'Ab', 0), (2, '2020-01-02', 'ab', 0), (
 --> OK, 4 affected
 SET NAMES utf8mb4 COLLATE utf8mb4_unicode_ci;
 --> OK
+-- unwrapped: a wrapper changes the plan
 EXPLAIN SELECT * FROM tag WHERE id = _utf8mb4'2';
 --> [id int | select_type text | table text | type text | possible_keys text | key text | key_len text | ref text | rows text | Extra text]
 --> 1 | SIMPLE | tag | const | PRIMARY | PRIMARY | 4 | const | 1 | ""
+-- unwrapped: a wrapper changes the plan
 EXPLAIN SELECT * FROM tag WHERE day = N'2020-01-02';
 --> [id int | select_type text | table text | type text | possible_keys text | key text | key_len text | ref text | rows text | Extra text]
 --> 1 | SIMPLE | tag | const | day | day | 3 | const | 1 | ""
