@@ -150,31 +150,73 @@ SELECT plain, min(-id) a FROM ranged GROUP BY plain ORDER BY max(id);
 --> ab | -4
 -- Casts and variables in ascii_bin or utf8mb3_bin give way only to a wider character set.
 CREATE TABLE width (id bigint PRIMARY KEY, one varchar(5) CHARSET ascii, three varchar(5) CHARSET utf8mb3, four varchar(5));
+--> OK
 INSERT INTO width VALUES (9007199254740993, 'A', 'A', 'A');
+--> OK, 1 affected
 SELECT small, basic, concat(basic, '') INTO @small, @basic, @computed FROM code;
+--> OK, 1 affected
 SELECT one = @small a, three = @small b, four = @small c, three = @basic d, four = @basic e, four = @computed f, @basic = 'A' g FROM width;
+--> [a int | b int | c int | d int | e int | f int | g int]
+--> 0 | 1 | 1 | 0 | 1 | 1 | 0
 SELECT four LIKE concat(@small, '%') a, four IN (@basic, 'x') b, four = CAST('a' AS char CHARSET ascii BINARY) c,
   four = CAST(lower(four) AS char(3) CHARSET utf8mb3 BINARY) d, three = CAST('a' AS char CHARSET utf8mb3 BINARY) e FROM width;
+--> [a int | b int | c int | d int | e int]
+--> 1 | 1 | 1 | 1 | 0
 SET @copied = @small, @selected = (SELECT basic FROM code), @named = _utf8'a' COLLATE utf8_bin;
+--> OK
 SELECT @assigned := small AS a FROM code;
+--> [a text]
+--> a
 CREATE FUNCTION count_small() RETURNS int RETURN (SELECT count(*) FROM width WHERE four = @small);
+--> OK
 SELECT four = @copied a, four = @selected b, four = @assigned c, count_small() d, four = @named e FROM width;
+--> [a int | b int | c int | d int | e int]
+--> 1 | 1 | 1 | 1 | 1
 SET NAMES utf8mb3 COLLATE utf8mb3_bin;
+--> OK
 SET @basic = 'a', @number = '9007199254740992';
+--> OK
 SELECT three = @basic a, four = @basic b, three = CAST('a' AS char) c, four = CAST('a' AS char) d, id = @number e FROM width;
+--> [a int | b int | c int | d int | e int]
+--> 0 | 1 | 0 | 1 | 0
 SET NAMES binary;
+--> OK
 SELECT upper(concat('a', id)) = 'a1' a, char_length(concat('ä', id)) b, 'ä' REGEXP '^..$' c, regexp_instr('äb', 'b') d,
   upper(md5(plain)) = md5('A') e, hex(lower(concat(plain, 'B'))) = '6162' f, upper(letter) = 'a' g FROM code, (SELECT 'a' letter) d;
+--> [a int | b int | c int | d int | e int | f int | g int]
+--> 1 | 3 | 1 | 3 | 1 | 1 | 1
+SELECT 'a' a, plain FROM code;
+--> [a bytes | plain bytes]
+--> a | A
 -- An introducer names the bytes that the client has sent, also in a definition.
 SET NAMES latin1;
+--> OK
 CREATE VIEW sent AS SELECT _utf8'ä' a, hex(_binary'ä') b, char_length(_latin1'ä') c;
+--> OK
 CREATE FUNCTION sent_length() RETURNS int RETURN char_length(concat(_utf8mb4'ä', N'ö'));
+--> OK
 SELECT char_length(N'ä') a;
+--> [a int]
+--> 1
 SET NAMES utf8mb4;
+--> OK
 SELECT a, b, c, sent_length() d FROM sent;
+--> [a text | b text | c int | d int]
+--> ä | C3A4 | 2 | 2
 -- A part of a json column keeps its letter case beside another column.
 SELECT id, json_extract(doc, '$') = upper(plain) a, doc = upper(quoted) b FROM word;
+--> [id int | a int | b int]
+--> 1 | 0 | 0
+--> 2 | 1 | 1
+--> 3 | 0 | 0
 SET @key = 0;
+--> OK
 SELECT @key := id AS a FROM code ORDER BY @key;
+--> [a int]
+--> 1
 SELECT @@warning_count a;
+--> [a int]
+--> 0
 -- differs: the order by a variable that the query assigns depends on MariaDB's plan, so Kunlog warns
+--< [a int]
+--< 1
