@@ -132,9 +132,32 @@ SELECT ARRAY['{1,2}'::pair]::text = '{{1,2}}' AS nested;
 --< [nested bool]
 --< t
 SELECT to_json(ARRAY['{1,2}'::pair]);
+--> [to_json json]
+--> [[1,2]]
 CREATE MATERIALIZED VIEW pairs AS SELECT '{1,2}'::pair;
 --> SELECT 1
 DROP DOMAIN pair CASCADE;
 --> DROP DOMAIN
 SELECT * FROM pairs;
 --> ERROR 42P01: relation "pairs" does not exist
+CREATE TABLE padded AS SELECT '{a}'::char(2)[]::bpchar[] AS cs;
+--> SELECT 1
+INSERT INTO padded VALUES ('{long}');
+--> INSERT 0 1
+SELECT cs::text FROM padded;
+--> [cs text]
+--> {"a "}
+--> {long}
+-- Users' aggregates pass the domain on to their functions.
+CREATE FUNCTION less(anyelement, anyelement) RETURNS anyelement STRICT LANGUAGE plpgsql AS $$ BEGIN RETURN $1 - $2; END $$;
+--> CREATE FUNCTION
+CREATE AGGREGATE rest (anyelement) (sfunc = less, stype = anyelement);
+--> CREATE AGGREGATE
+SELECT rest(n ORDER BY n DESC), pg_typeof(rest(n ORDER BY n DESC)) FROM unnest('{1,3}'::amount[]) n;
+--> [rest int4 | pg_typeof regtype]
+--> 2 | amount
+SELECT rest(n ORDER BY n) FROM unnest('{1,3}'::amount[]) n;
+--> ERROR 23514: value for domain amount violates check constraint "amount_check"
+SELECT rest(n) FROM stock WHERE id < 0;
+--> [rest int4]
+--> NULL

@@ -195,3 +195,8 @@ SELECT parse_ident('a.b(int)');
 SELECT information_schema._pg_numeric_precision(1700, 655366), information_schema._pg_char_max_length(1043, 11);
 --> [_pg_numeric_precision int4 | _pg_char_max_length int4]
 --> 10 | 7
+SELECT '-1'::xid8 > '1'::xid8 AS later;
+--> [later bool]
+--> t
+-- differs: no bigint holds that number, so it is refused
+--< ERROR 0A000: a negative xid8 is not supported
