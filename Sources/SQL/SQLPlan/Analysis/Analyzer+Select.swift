@@ -50,11 +50,7 @@ extension Analyzer {
     try checkGroupingKeys(groupBy, at: core.groupBy.first.map { location($0) } ?? -1)
     if mysql != nil, sets.count > 1 {
       targets = targets.map { typing.roundingKeys(groupBy, in: $0) }
-      // WITH ROLLUP gives no total if there are no rows.
-      clause = .having
-      let hasRows = try expressions.analyze(
-        .binary([">"], left: .call("count", .integer(1)), right: .integer(0), location: -1), scope)
-      having = typing.conjunction((having.map { [typing.roundingKeys(groupBy, in: $0)] } ?? []) + [hasRows])
+      having = try GroupKeys(analyzer: self).rollupCondition(having, keys: groupBy, scope)
     }
     if !scope.aggregates.isEmpty { hasAggregates = true }
     // In MySQL's dialect HAVING alone makes no group.

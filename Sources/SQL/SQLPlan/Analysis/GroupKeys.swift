@@ -1,9 +1,20 @@
+import MySQLParser
 import SQLTree
 import SQLTypes
 
 /// Resolves the items of GROUP BY.
 struct GroupKeys: AnalyzerPart {
   let analyzer: Analyzer
+
+  /// HAVING for MySQL's WITH ROLLUP, which gives no total if there are no rows.
+  func rollupCondition(_ having: TypedExpression?, keys: [TypedExpression], _ scope: Scope) throws(SQLError)
+    -> TypedExpression?
+  {
+    analyzer.clause = .having
+    let hasRows = try expressions.analyze(
+      .binary([">"], left: .call("count", .integer(1)), right: .integer(0), location: -1), scope)
+    return typing.conjunction((having.map { [typing.roundingKeys(keys, in: $0)] } ?? []) + [hasRows])
+  }
 
   /// The keys of each grouping set; those of GROUP BY alone are one.
   func sets(

@@ -43,13 +43,18 @@ extension WriteAnalyzer {
     guard table.columns.contains(where: \.isGenerated) else { return }
     let assigned = values
     for (index, value) in try allGeneratedValues(table, of: relation) {
-      guard assigned[index] != nil || value.reads(Array(assigned.keys), of: relation) || followsTimeZone(value, index, of: table, relation) else { continue }
+      guard
+        assigned[index] != nil || value.reads(Array(assigned.keys), of: relation)
+          || followsTimeZone(value, index, of: table, relation)
+      else { continue }
       values[index] = value.replacingColumns(of: relation, assigned)
     }
   }
 
   /// MySQL's UPDATE computes all STORED columns again. That can change one such as `DATE(ts)`, which reads a `timestamp`.
-  private func followsTimeZone(_ value: TypedExpression, _ index: Int, of table: TableDefinition, _ relation: Int) -> Bool {
+  private func followsTimeZone(_ value: TypedExpression, _ index: Int, of table: TableDefinition, _ relation: Int)
+    -> Bool
+  {
     mysql != nil && !planner.session.ignoresPolicies
       && value.reads(table.columns.indices.filter { table.columns[$0].type.base == .timestamptz }, of: relation)
       && MySQLTable(table, planner.image).declared(index)?.isVirtual == false
