@@ -193,7 +193,7 @@ package struct MySQLVariables: Sendable {
       values["@@character_set_server"] = .text(collation.characterSet)
       return
     case "character_set_results":
-      resultCollation = value.value.isNull ? .standard : try .of(characterSet: text)
+      resultCollation = value.value.isNull || text == "binary" ? .standard : try .of(characterSet: text)
       resultEncoding = ClientEncoding(resultCollation)
     default: break
     }

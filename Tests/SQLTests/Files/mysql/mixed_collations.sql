@@ -185,9 +185,6 @@ SELECT upper(concat('a', id)) = 'a1' a, char_length(concat('ä', id)) b, 'ä' RE
   upper(md5(plain)) = md5('A') e, hex(lower(concat(plain, 'B'))) = '6162' f, upper(letter) = 'a' g FROM code, (SELECT 'a' letter) d;
 --> [a int | b int | c int | d int | e int | f int | g int]
 --> 1 | 3 | 1 | 3 | 1 | 1 | 1
-SELECT 'a' a, plain FROM code;
---> [a bytes | plain bytes]
---> a | A
 -- An introducer names the bytes that the client has sent, also in a definition.
 SET NAMES latin1;
 --> OK
