@@ -33,12 +33,11 @@ def table(*arguments):
 
 
 def create(name, key):
-    """Three pieces with one row each. Returns the first piece."""
+    """Three pieces with one row each. Returns the first piece and its shard."""
     assert other(f"create table {name} (code varchar(9) {key}, bin int not null, n int)",
                  f"insert into {name} values ('a', 1, 1), ('b', 11, 2), ('c', 21, 3)") == 3
-    table("move", name, "--to", "1")
     table("split", name, "--by", "bin", "--at", "10", "--at", "20")
-    return re.findall(r"tablet (\d+) ", table("show", name))[0]
+    return re.findall(r"tablet (\d+) .* on shard (\d+)", table("show", name))[0]
 
 
 reader, writer, other = session(), session(), session()
@@ -54,13 +53,13 @@ other("update keyless set bin = 12 where n = 1", "insert into keyless values ('d
 assert reader("update keyless set n = 9 where n = 4", "select n from keyless") == [1, 2, 3, 9]
 reader("rollback")
 
-first = create("keyed", "primary key")
+first, shard = create("keyed", "primary key")
 reader(SNAPSHOT)
 other("update keyed set n = 5 where n = 3")
 assert reader("update keyed set n = 5 where bin = 21") == 1
 assert reader("select n from keyed") == [1, 2, 3], "an unchanged row keeps its version"
 assert other("select n from keyed where bin = 21 for update nowait") == "error 1205"
-for command in ("move", "--to", "2"), ("split", "--at", "5"):
+for command in ("move", "--to", "2" if shard == "1" else "1"), ("split", "--at", "5"):
     reader(SNAPSHOT)
     writer(SNAPSHOT)
     table(*command, "keyed", "--piece", first)
