@@ -241,7 +241,10 @@ extension ExpressionAnalyzer {
       let type = try concrete(input.type)
       let element = input.isSpread ? type.elementType ?? type : type
       let values = try input.values.map { (value) throws(SQLError) in
-        try typing.coerce(analyzer.row(value, asAncestor: element) ?? value, to: element, .assignment, at: location)
+        let isChecked = input.type.isPolymorphic && domains.has(value, element)
+        return try typing.coerce(
+          analyzer.row(value, asAncestor: element) ?? value, to: isChecked ? element.withoutDomain : element,
+          isChecked && value.type.oid == element.oid ? .implicit : .assignment, at: location)
       }
       return input.isSpread ? .array(values, type) : values[0]
     }

@@ -126,9 +126,10 @@ extension TypeResolver {
       if isElementPolymorphic(type) { target = element ?? .text }
       if isAnyType(type) { target = argument.type.oid == SQLType.unknown.oid ? .text : argument.type }
       let place = places.indices.contains(index) && places[index] >= 0 ? places[index] : location
+      let wanted = domains.has(argument, target) ? target.base.withoutDomain : target.base
       let value =
         try mysql != nil && type.oid == SQLType.anycompatible.oid && argument.type != .unsignedBigint
-        ? converted(argument, to: target) : coerce(argument, to: target.base, .implicit, at: place)
+        ? converted(argument, to: target) : coerce(argument, to: wanted, .implicit, at: place)
       coerced.append(candidate.signature.takesLargeValues ? value : signed(value))
     }
     var result = candidate.signature.resultType
