@@ -267,6 +267,13 @@ struct KeepScanOrder {
     {
       return keys
     }
+    // `KeepSpelling` orders such a DISTINCT by partitions, whether they are split or not.
+    if isSplit, !isWhole, select.distinct == .all, !select.hasWindows, select.from == [.relation(unread[0])],
+      case .table(let table) = rangeTable[unread[0]].source, table.partitioning?.strategy ?? .hash != .hash,
+      select.targets.contains(where: \.type.isFoldedText), !select.targets.contains(where: \.isVolatile)
+    {
+      isSplit = false
+    }
     guard isSplit || sortsAll || mergesPartitions && sorted.isEmpty && !select.isGrouped else { return [] }
     let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self) + implied(in: select)
     let order = joins.order(of: unread, in: select, sortedBy: sorted.first, rangeTable)

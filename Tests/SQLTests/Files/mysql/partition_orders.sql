@@ -72,6 +72,9 @@ INSERT INTO reading VALUES (3);
 SELECT day, COUNT(*) AS n FROM reading;
 --> [day int | n int]
 --> 5 | 5
+-- differs in pieces: pieces without a key do not keep the order of insertion
+--< [day int | n int]
+--< 3 | 5
 SELECT name, amount, COUNT(*) AS n FROM visit GROUP BY name LIMIT 1;
 --> [name text | amount int | n int]
 --> Ann | 9 | 3
