@@ -17,8 +17,10 @@ INSERT INTO book (n, copies) VALUES (2, 1), (3, 300), (4, 1);
 --> ERROR 1264 22003: Out of range value for column 'copies' at row 2
 INSERT INTO book (n) VALUES (2);
 --> OK, 1 affected, id 5
+-- unwrapped: after a stale route, the counter stays above the explicit values of the first attempt
 INSERT INTO book (id, n) VALUES (100, 1);
 --> ERROR 1062 23000: Duplicate entry '1' for key 'n'
+-- unwrapped: after a stale route, the counter stays above the explicit values of the first attempt
 INSERT INTO book (id, n, shelf) VALUES (20, 3, 1), (30, 4, 9), (40, 5, 1);
 --> ERROR 1452 23000: Cannot add or update a child row: a foreign key constraint fails (`compat`.`book`, CONSTRAINT `book_ibfk_1` FOREIGN KEY 
 INSERT INTO book (n) VALUES (3);
@@ -29,6 +31,7 @@ INSERT INTO book (n) VALUES (4);
 --> OK, 1 affected, id 25
 INSERT IGNORE INTO book (id, n) VALUES (NULL, 1), (200, 2), (NULL, 5), (50, 6), (NULL, 3), (NULL, 7);
 --> OK, 3 affected, id 26
+-- unwrapped: after a stale route, the counter stays above the explicit values of the first attempt
 INSERT INTO book (id, n) VALUES (300, 1), (NULL, 2), (60, 8), (NULL, 3), (NULL, 9) ON DUPLICATE KEY UPDATE copies = copies + 1;
 --> OK, 8 affected, id 61
 INSERT IGNORE INTO book (n) SELECT id + 6 FROM shelf ORDER BY id RETURNING id, n;
@@ -52,10 +55,12 @@ SELECT id, n, copies FROM book ORDER BY n;
 --> 65 | 11 | 0
 --> 67 | 12 | 0
 -- Without a generated value, IGNORE reports that of its last row, and the upsert of a query reports none.
+-- unwrapped: after a stale route, the counter stays above the explicit values of the first attempt
 INSERT IGNORE INTO book (id, n) VALUES (70, 13), (80, 1);
 --> OK, 1 affected, id 80
 INSERT INTO book (n) SELECT 1 ON DUPLICATE KEY UPDATE copies = 9;
 --> OK, 2 affected
+-- unwrapped: after a stale route, the counter stays above the explicit values of the first attempt
 REPLACE INTO book (id, n) VALUES (90, NULL), (91, 14);
 --> ERROR 1048 23000: Column 'n' cannot be null
 INSERT INTO book (n) VALUES (14);
