@@ -161,3 +161,11 @@ SELECT rest(n ORDER BY n) FROM unnest('{1,3}'::amount[]) n;
 SELECT rest(n) FROM stock WHERE id < 0;
 --> [rest int4]
 --> NULL
+-- An outer join's NULL passes through the state without a check.
+CREATE FUNCTION total(anyarray) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN cardinality($1); END $$;
+--> CREATE FUNCTION
+CREATE AGGREGATE tally (anycompatible) (sfunc = array_append, stype = anycompatiblearray, initcond = '{}');
+--> CREATE AGGREGATE
+SELECT total(tally(n)) FROM generate_series(-2, -1) g LEFT JOIN stock ON id = g;
+--> [total int4]
+--> 2
