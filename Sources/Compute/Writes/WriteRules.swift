@@ -191,12 +191,21 @@ final class WriteRules {
       try await rows(write.computing(write.plan.rules.conditionValues[rule.id], for: changes), of: write)
     }
     if let effects = plan.rules.earlyEffects, !changes.isEmpty,
-      kept.count < (effects == .once ? 1 : changes.count)
+      effects == .forEachRow && kept.count < changes.count
         || !varyingColumns(plan.rules.conditionReads[rule.id] ?? [:]).isEmpty
     {
       throw SQLError(
         .featureNotSupported, "a volatile subquery in SET is not supported with the condition of rule \"\(rule.name)\"",
         hint: "Compute its value in a statement of its own.")
+    }
+    // Another batch may still need the value.
+    if plan.rules.earlyEffects == .once, kept.isEmpty, !changes.isEmpty,
+      session.routines.warnedObjects.insert(rule.id).inserted
+    {
+      session.report(
+        .warning(
+          .warning, "a volatile subquery in SET ran before the condition of rule \"\(rule.name)\"",
+          detail: "If no row needs its value, sequences may give other numbers than in PostgreSQL."))
     }
     return kept
   }
