@@ -142,7 +142,7 @@ package enum FeatureLevel {
   package static let mysqlDates: UInt32 = 25
   /// MySQL's columns refuse `0000-02-29`.
   package static let commonYearZero: UInt32 = 26
-  /// MySQL's functions have no leap day in the year 0, two invalid dates compare by their fields, and COLUMN_JSON checks names.
+  /// MySQL's functions have no leap day in the year 0, and two invalid dates compare by their fields.
   package static let mysqlCalendar: UInt32 = 27
   /// MySQL's functions of XML, dynamic columns and encryption; its regular expressions are run by PCRE2.
   package static let rareFunctions: UInt32 = 25
