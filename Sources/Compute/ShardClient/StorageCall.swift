@@ -21,6 +21,8 @@ final class StorageCall: ShardCall {
   private let client: StorageClient
   private let contact: ShardContact
   private let request: ShardRequest
+  /// Kept, because each answer needs it, and a request can have thousands of fragments.
+  private lazy var onlyReads = request.fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
   private lazy var search = LeaderSearch(
     deadlineMilliseconds: StorageClient.electionPatienceMilliseconds, client.reach, start: startedAt)
   private var state = State.created
@@ -387,7 +389,7 @@ final class StorageCall: ShardCall {
   /// Whether any leader gives the same rows for it.
   private var readsSnapshot: Bool {
     request.readAt != nil && !request.readsNewest && (request.transactionID.isEmpty || request.isResumable)
-      && request.fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
+      && onlyReads
   }
 
   /// False if the request cannot be repeated safely. The first request of a transaction can (the shard drops transactions
