@@ -48,7 +48,7 @@ package final class TransactionCoordinator {
   /// Commits a transaction on all written shards. Returns once the log has recorded the decision.
   ///
   /// - Parameters:
-  ///   - locked, onlyLocked: see `CommitCoordinator.begin`.
+  ///   - locked, onlyLocked: see `CommitCoordinator.begin`. Shards that have reported `UnloggedLocks` are added.
   ///   - definitions: the id under which the log holds its definitions; they take effect with the decision.
   ///   - firstPhase: writes a shard and has it prepare. False: the shard has written, and is still to be asked.
   ///   - failure: makes the client's error for a shard that cannot commit.
@@ -70,6 +70,13 @@ package final class TransactionCoordinator {
       for shard in written { shards.rollback(transactionID, on: shard) }
       if let definitions { abandon(definitions) }
       throw error
+    }
+    var (locked, onlyLocked) = (locked, onlyLocked)
+    for shard in written {
+      guard let locks = shards.unloggedLocks(of: transactionID, on: shard) else { continue }
+      locked.insert(shard)
+      // The locks of a definition must last until the decision.
+      if locks == .withoutChanges, definitions == nil { onlyLocked.insert(shard) }
     }
     let run = CommitRun(
       definitions ?? ledger.next(metadata.image.transactions), transactionID, written, locked, onlyLocked,

@@ -23,6 +23,9 @@ package protocol ShardAccess: AnyObject {
   ///   failed before the commit; `.interrupted` if the outcome is unknown.
   func commit(_ transactionID: [UInt8], on shardID: ShardID) async throws(ShardFailure)
 
+  /// What the shard has reported after the open transaction's last write.
+  func unloggedLocks(of transactionID: [UInt8], on shardID: ShardID) -> UnloggedLocks?
+
   /// First phase of a distributed commit: makes the transaction's writes on the shard durable but undecided. Can be
   /// repeated with the same result. Returns false if the transaction wrote nothing there; it has then ended on that
   /// shard.

@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import Metadata
 import Metrics
+import StorageModel
 
 /// What a `StorageClient` knows about one shard. A request looks it up once.
 @LoopActor
@@ -11,7 +12,7 @@ final class ShardContact {
   /// The link that the last request has used.
   var link: StorageLink?
   /// Open transactions, with the nodes where they run.
-  var transactions: [TransactionName: NodeID] = [:]
+  var transactions: [TransactionName: (node: NodeID, unloggedLocks: UnloggedLocks?)] = [:]
   private var latency = Histogram()
   private var failures: UInt64 = 0
   private var hasCalls = false

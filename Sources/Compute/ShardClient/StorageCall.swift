@@ -184,7 +184,7 @@ final class StorageCall: ShardCall {
 
   private func send() -> Bool {
     // A transaction goes on at the node where it began: any other would say that it is lost.
-    let keeper = request.isContinuation ? contact.transactions[transaction] : nil
+    let keeper = request.isContinuation ? contact.transactions[transaction]?.node : nil
     guard
       let node = keeper ?? nextReplica() ?? client.usableLeader(contact)
         ?? client.leader(of: request.shardID, search),
@@ -203,7 +203,7 @@ final class StorageCall: ShardCall {
       request.sequence = client.lastSequence
     }
     state = .open(link.send(request), node)
-    if !request.commits, keeper == nil, !request.transactionID.isEmpty { contact.transactions[transaction] = node }
+    if !request.commits, keeper == nil, !request.transactionID.isEmpty { contact.transactions[transaction] = (node, nil) }
     return true
   }
 
@@ -285,6 +285,7 @@ final class StorageCall: ShardCall {
       client.askedTerms[request.shardID] = response.term
       if request.clockQuestion?.tablets == [] { client.askedClocks[request.shardID] = response.clock }
     }
+    if let locks = response.unloggedLocks { contact.transactions[transaction]?.unloggedLocks = locks }
     if response.isRefused { return acceptRefusal(response) }
     StorageMessages.add(response, to: &pending)
     if response.committedIndex != nil, request.commits {

@@ -6,6 +6,7 @@ import Metrics
 import ProtocolStorage
 import RPC
 import SQLTypes
+import StorageModel
 import StorageWire
 
 /// Connects a compute node to the shards. It finds each shard's leader among the replicas in the metadata, follows
@@ -113,6 +114,10 @@ package final class StorageClient: ShardAccess {
       $0.transactionID = Data(transactionID)
       $0.clock = clockForCommit.wire
     }
+  }
+
+  package func unloggedLocks(of transactionID: [UInt8], on shardID: ShardID) -> UnloggedLocks? {
+    contacts[shardID]?.transactions[TransactionName(transactionID)]?.unloggedLocks
   }
 
   package func prepare(
@@ -336,7 +341,7 @@ package final class StorageClient: ShardAccess {
   }
 
   package func rollback(_ transactionID: [UInt8], on shardID: ShardID) {
-    let node = contacts[shardID]?.transactions[TransactionName(transactionID)] ?? contacts[shardID]?.leader
+    let node = contacts[shardID]?.transactions[TransactionName(transactionID)]?.node ?? contacts[shardID]?.leader
     forget(transactionID, on: shardID)
     // If the leader has changed, the transaction is already lost. If it cannot be reached, it will time the transaction
     // out.
@@ -470,7 +475,7 @@ package final class StorageClient: ShardAccess {
   // MARK: Open transactions
 
   func node(of transactionID: [UInt8], on shardID: ShardID) -> NodeID? {
-    contacts[shardID]?.transactions[TransactionName(transactionID)]
+    contacts[shardID]?.transactions[TransactionName(transactionID)]?.node
   }
 
   /// Records that the transaction has ended.
@@ -480,7 +485,7 @@ package final class StorageClient: ShardAccess {
 
   private func sendKeepAlive() {
     for (shardID, contact) in contacts where !contact.transactions.isEmpty {
-      for (node, entries) in Dictionary(grouping: contact.transactions, by: \.value) {
+      for (node, entries) in Dictionary(grouping: contact.transactions, by: \.value.node) {
         guard let channel = channel(to: node) else { continue }
         let request = Kunlog_Storage_V1_KeepAliveRequest.with {
           $0.clusterID = Data(clusterID.rawValue)

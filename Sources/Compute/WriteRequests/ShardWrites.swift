@@ -223,8 +223,6 @@ package struct ShardWrites {
         } else if transaction.hasQuerySnapshot {
           transaction.writtenPieces.noteWrite(to: chunk.fragments[place].tablets[0].id, session.image)
         }
-        // MySQL's UPDATE may leave its row as it is. A new leader would not find that lock in the log.
-        if chunk.fragments[place].counting != nil, chunk.fragments[place].locking == .keyedRows { locksRows = true }
         if !kind.changesNothing || kind.locksTablet { writes = true }
       }
       transaction.send(writes ? .writes : .holds, to: chunk.shardID, locksRows: locksRows)

@@ -80,6 +80,8 @@ package protocol StorageEngine: AnyObject {
   func changesAtOnce(of id: TransactionName) -> [TabletChangeset]?
   /// Whether others must respect what the transaction has read or locked until it ends, even if it has changed nothing.
   func protectsReads(_ id: TransactionName) -> Bool
+  /// nil if all locks of the transaction's writes follow from its changes.
+  func unloggedLocks(of id: TransactionName) -> UnloggedLocks?
   /// Protects the transaction's locks. False if it was prepared under another leader, and has lost some.
   func keepLocks(of id: TransactionName) -> Bool
   /// Takes the locks of a transaction that was prepared under another leader, according to its changes. Waits for

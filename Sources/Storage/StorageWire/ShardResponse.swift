@@ -2,6 +2,7 @@ import Coordination
 import Metadata
 import ProtocolStorage
 import RPC
+import StorageModel
 import WireFormat
 
 /// The message `ExecuteResponse`, coded by hand. storage.proto describes the fields.
@@ -44,6 +45,7 @@ package struct ShardResponse: Sendable, Equatable {
   package var appliedIndex: UInt64 = 0
   package var takesFragments = false
   package var isPrepared = false
+  package var unloggedLocks: UnloggedLocks?
 
   package init() {}
 
@@ -63,6 +65,7 @@ package struct ShardResponse: Sendable, Equatable {
     if fields.isComplete { return }
     (term, appliedIndex) = (fields.integer(11), fields.integer(12))
     (takesFragments, isPrepared) = (fields.flag(13), fields.flag(14))
+    unloggedLocks = UnloggedLocks(rawValue: Int(fields.uint32(15)))
     if !fields.isComplete { self = try Self(unusual: bytes) }
   }
 
@@ -88,6 +91,7 @@ package struct ShardResponse: Sendable, Equatable {
     if wire.hasClock { clock = Timestamp(wire: wire.clock) }
     (isLast, allValues, term, appliedIndex) = (wire.isLast, Array(wire.allValues), wire.term, wire.appliedIndex)
     (takesFragments, isPrepared) = (wire.takesFragments, wire.isPrepared)
+    unloggedLocks = UnloggedLocks(rawValue: wire.unloggedLocks.rawValue)
   }
 
   package func write(to fields: inout FieldWriter) {
@@ -110,6 +114,7 @@ package struct ShardResponse: Sendable, Equatable {
     fields.integer(12, appliedIndex)
     fields.flag(13, takesFragments)
     fields.flag(14, isPrepared)
+    if let unloggedLocks { fields.integer(15, UInt64(unloggedLocks.rawValue)) }
   }
 }
 

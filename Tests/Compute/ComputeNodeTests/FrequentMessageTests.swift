@@ -85,6 +85,7 @@ struct FrequentMessageTests {
       }
       (wire.isLast, wire.takesFragments, wire.isPrepared) = (chance.flag(), chance.flag(), chance.flag())
       if chance.flag() { wire.clock = time().wire }
+      if chance.flag() { wire.unloggedLocks = chance.flag() ? .withChanges : .withoutChanges }
       var fields = FieldWriter(capacity: 0)
       ShardResponse(wire: wire).write(to: &fields)
       let written = fields.bytes

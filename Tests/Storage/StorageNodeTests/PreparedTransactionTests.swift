@@ -11,6 +11,9 @@ import Testing
 @Suite("Transactions over several shards, at one of them", .serialized)
 struct PreparedTransactionTests {
   private let both = [ShardID(rawValue: 1), ShardID(rawValue: 2)]
+  private let lostLocks = SQLError(
+    .serializationFailure, "the shard changed its leader while the transaction was committing",
+    hint: "Retry the transaction.")
 
   private func id(_ sequence: UInt64) -> GlobalTransactionID {
     GlobalTransactionID(coordinator: NodeID(rawValue: 7), incarnation: 1, sequence: sequence)
@@ -196,13 +199,40 @@ struct PreparedTransactionTests {
     await shard.finish()
   }
 
-  @Test("A row that MySQL's UPDATE leaves unchanged stays locked until the decision")
+  @Test("Writes report the locks that the log lacks, and a failover after the first phase does not lose them silently")
+  func unloggedLocks() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1)
+    _ = try await (shard.insert(1, "a"), shard.insert(2, "b"), shard.insert(3, "c"))
+    shard.metadata.isSilent = true
+    func report(_ sql: String, in name: [UInt8], continues: Bool = false, locksGaps: Bool = false) async throws -> UnloggedLocks? {
+      let update = shard.request(sql, in: name, continues: continues, locking: .rows)
+      update.fragments[0].counting = .init(changed: 1, unchanged: 1)
+      update.fragments[0].locksGaps = locksGaps
+      _ = try await shard.answers(update)
+      return shard.client.unloggedLocks(of: name, on: ShardFixture.shard)
+    }
+    let (other, transaction) = (shard.newID(), shard.newID())
+    #expect(try await report("UPDATE t1 SET name = 'three' WHERE id = 3", in: other) == nil)
+    #expect(try await report("UPDATE t1 SET name = name WHERE id < 2", in: transaction) == .withoutChanges)
+    #expect(try await report("UPDATE t1 SET name = 'two' WHERE id = 2", in: transaction, continues: true) == .withChanges)
+    #expect(try await report("DELETE FROM t1 WHERE id > 9", in: other, continues: true, locksGaps: true) == .withChanges)
+    #expect(try await prepare(shard, transaction, keepsLocks: true))
+    await shard.stopNode(try await shard.leader())
+    let refused = await #expect(throws: ShardFailure.self) { try await prepare(shard, transaction, keepsLocks: true) }
+    #expect(refused == .statement(lostLocks, nil))
+    await shard.finish()
+  }
+
+  @Test("For an older coordinator, a row that MySQL's UPDATE leaves unchanged stays locked until the decision")
   func unchangedRow() async throws {
     let shard = ShardFixture()
     try await shard.start()
     shard.metadata.createTable(1)
     _ = try await shard.insert(1, "one")
     shard.metadata.isSilent = true
+    shard.metadata.change { $0.featureLevel = min($0.featureLevel, FeatureLevel.unloggedLocks - 1) }
     let transaction = shard.newID()
     let update = shard.request("UPDATE t1 SET name = name WHERE id = 1", in: transaction, locking: .keyedRows)
     update.fragments[0].counting = .init(changed: 1, unchanged: 1)
@@ -228,10 +258,7 @@ struct PreparedTransactionTests {
     #expect(try await prepare(shard, transaction, keepsLocks: true))
     await shard.stopNode(try await shard.leader())
     let refused = await #expect(throws: ShardFailure.self) { try await prepare(shard, transaction, keepsLocks: true) }
-    let lost = SQLError(
-      .serializationFailure, "the shard changed its leader while the transaction was committing",
-      hint: "Retry the transaction.")
-    #expect(refused == .statement(lost, nil))
+    #expect(refused == .statement(lostLocks, nil))
     shard.metadata.decide(id(1), .abort, both)
     #expect(try await shard.insert(1, "one").count == 2)
     await shard.finish()

@@ -324,6 +324,47 @@ package nonisolated enum Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf.Enum, Swi
 
 }
 
+/// Whether writes have taken locks that do not follow from their changes, so that a new leader would lack them.
+package nonisolated enum Kunlog_Storage_V1_UnloggedLocks: SwiftProtobuf.Enum, Swift.CaseIterable {
+  package typealias RawValue = Int
+  case none // = 0
+  case withChanges // = 1
+
+  /// The transaction has changed nothing on the shard.
+  case withoutChanges // = 2
+  case UNRECOGNIZED(Int)
+
+  package init() {
+    self = .none
+  }
+
+  package init?(rawValue: Int) {
+    switch rawValue {
+    case 0: self = .none
+    case 1: self = .withChanges
+    case 2: self = .withoutChanges
+    default: self = .UNRECOGNIZED(rawValue)
+    }
+  }
+
+  package var rawValue: Int {
+    switch self {
+    case .none: return 0
+    case .withChanges: return 1
+    case .withoutChanges: return 2
+    case .UNRECOGNIZED(let i): return i
+    }
+  }
+
+  // The compiler won't synthesize support with the UNRECOGNIZED case.
+  package static let allCases: [Kunlog_Storage_V1_UnloggedLocks] = [
+    .none,
+    .withChanges,
+    .withoutChanges,
+  ]
+
+}
+
 /// A tablet, with the route and the definition that a fragment was planned for.
 package nonisolated struct Kunlog_Storage_V1_TabletReference: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -1290,6 +1331,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
   package var isPrepared: Bool {
     get {_storage._isPrepared}
     set {_uniqueStorage()._isPrepared = newValue}
+  }
+
+  /// After a write that does not commit. It is about all writes of the transaction on this shard.
+  package var unloggedLocks: Kunlog_Storage_V1_UnloggedLocks {
+    get {_storage._unloggedLocks}
+    set {_uniqueStorage()._unloggedLocks = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -2330,6 +2377,10 @@ nonisolated extension Kunlog_Storage_V1_WriteLocking: SwiftProtobuf._ProtoNamePr
 
 nonisolated extension Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0SERIES_METHOD_EXECUTE\0\u{1}SERIES_METHOD_PREPARE\0\u{1}SERIES_METHOD_FINISH\0")
+}
+
+nonisolated extension Kunlog_Storage_V1_UnloggedLocks: SwiftProtobuf._ProtoNameProviding {
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0UNLOGGED_LOCKS_NONE\0\u{1}UNLOGGED_LOCKS_WITH_CHANGES\0\u{1}UNLOGGED_LOCKS_WITHOUT_CHANGES\0")
 }
 
 nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
@@ -3564,7 +3615,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0\u{3}is_prepared\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0\u{3}is_prepared\0\u{3}unlogged_locks\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -3581,6 +3632,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _appliedIndex: UInt64 = 0
     var _takesFragments: Bool = false
     var _isPrepared: Bool = false
+    var _unloggedLocks: Kunlog_Storage_V1_UnloggedLocks = .none
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -3605,6 +3657,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _appliedIndex = source._appliedIndex
       _takesFragments = source._takesFragments
       _isPrepared = source._isPrepared
+      _unloggedLocks = source._unloggedLocks
     }
   }
 
@@ -3637,6 +3690,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 12: try { try decoder.decodeSingularUInt64Field(value: &_storage._appliedIndex) }()
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._takesFragments) }()
         case 14: try { try decoder.decodeSingularBoolField(value: &_storage._isPrepared) }()
+        case 15: try { try decoder.decodeSingularEnumField(value: &_storage._unloggedLocks) }()
         default: break
         }
       }
@@ -3691,6 +3745,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if _storage._isPrepared != false {
         try visitor.visitSingularBoolField(value: _storage._isPrepared, fieldNumber: 14)
       }
+      if _storage._unloggedLocks != .none {
+        try visitor.visitSingularEnumField(value: _storage._unloggedLocks, fieldNumber: 15)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3714,6 +3771,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._appliedIndex != rhs_storage._appliedIndex {return false}
         if _storage._takesFragments != rhs_storage._takesFragments {return false}
         if _storage._isPrepared != rhs_storage._isPrepared {return false}
+        if _storage._unloggedLocks != rhs_storage._unloggedLocks {return false}
         return true
       }
       if !storagesAreEqual {return false}

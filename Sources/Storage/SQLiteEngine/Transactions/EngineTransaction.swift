@@ -19,6 +19,8 @@ final class EngineTransaction {
   var isAdopted = false
   /// Writes on other shards depend on its locks, so it is prepared even without changes.
   var keepsLocks = false
+  /// See `UnloggedLocks`. Undone writes count too.
+  var hasUnloggedLocks = false
   /// Open savepoints, outermost first. They are set in a view before its next write.
   var savepoints: [UInt32] = []
   /// Where they are among its row locks.

@@ -18,8 +18,8 @@ struct ForkWrite: Sendable {
   /// Empty if it changed nothing.
   private(set) var changes = LargeBytes()
   private(set) var columnCount = 0
-  /// A write of MySQL's dialect has locked rows that keep their values, and that the log therefore lacks.
-  private(set) var skipsUnchangedRows = false
+  /// It locks rows that its changes lack.
+  private(set) var locksUnchangedRows = false
   private(set) var footprint = WriteFootprint()
   /// What it must lock: the rows that it has written, including those that an update left unchanged, and unique values.
   private(set) var locks: [TabletLocks.Row] = []
@@ -94,7 +94,7 @@ struct ForkWrite: Sendable {
       }
     }
     let unchanged = connection.recorder?.takeUnchangedRows() ?? []
-    skipsUnchangedRows = fragment.counting != nil && !unchanged.isEmpty
+    locksUnchangedRows = !unchanged.isEmpty || !otherLocks.isEmpty
     guard changes.count + unchanged.count <= ChangeFormat.pieceBytes else {
       return try cut(unchanged, fragment.unchangedStrength, locking, connection.tablet)
     }

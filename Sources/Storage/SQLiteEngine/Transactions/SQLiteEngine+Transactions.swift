@@ -106,10 +106,6 @@ extension SQLiteEngine {
       throw error
     }
     for view in transaction.views.values { view.dropChanges() }
-    // The coordinator takes such rows for written ones, so it does not ask this shard last.
-    if !isAlone, changed.isEmpty, transaction.views.values.contains(where: \.skipsUnchangedRows) {
-      transaction.keepsLocks = true
-    }
     transaction.isSealed = !changed.isEmpty || transaction.keepsLocks || isChecked && protectsReads(id)
     (transaction.sealed, transaction.commitsAlone) = (written, isAlone)
     return changed
@@ -120,6 +116,11 @@ extension SQLiteEngine {
     // Whatever is written from now on follows it in the log.
     gapLocks.removeAll(of: id)
     return changes
+  }
+
+  package func unloggedLocks(of id: TransactionName) -> UnloggedLocks? {
+    guard let transaction = transactions[id], transaction.hasUnloggedLocks else { return nil }
+    return transaction.views.keys.contains(where: transaction.hasWritten) ? .withChanges : .withoutChanges
   }
 
   package func keepLocks(of id: TransactionName) -> Bool {

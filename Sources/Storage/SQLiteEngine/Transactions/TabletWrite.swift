@@ -118,12 +118,21 @@ struct TabletWrite {
         written.leavesGaps(fragment)
         ? GapLocking(engine: engine, transaction: transaction).tryLock(fragment, session, claim: claim) : claim()
       guard isLocked else { return false }
-      view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
+      accept(written, of: fragment, session, areAsRun: areAsRun)
       return true
     }
     let distance = written.reserveHiddenKeys(in: tablet, above: unseen.highestHiddenKey, engine)
     guard distance > 0 else { return keep(written, areAsRun: true) }
     return (try? written.renumbered(by: distance, tablet, engine.spill)).map { keep($0, areAsRun: false) } == true
+  }
+
+  /// Makes the changes the transaction's, once their locks are taken.
+  private func accept(_ written: ForkWrite, of fragment: ShardFragment, _ session: ShardSession, areAsRun: Bool) {
+    view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
+    // The compute node knows which fragments only lock. `locksSearch` alone need not outlast its statement.
+    if written.locksUnchangedRows || fragment.locksGaps && written.leavesGaps(fragment), !fragment.kind.changesNothing {
+      transaction.hasUnloggedLocks = true
+    }
   }
 
   private func finish(_ fragment: ShardFragment, after first: Run, _ session: ShardSession, _ rows: RowSink)
@@ -199,7 +208,7 @@ struct TabletWrite {
         case .ownGaps: if try await !gaps.lock(fragment, session, readAfter: run.endedWrites) { continue runs }
         }
       }
-      view.keep(written, label: session.logsWholeRows ? fragment.label : nil, areAsRun: areAsRun, seen: history.last)
+      accept(written, of: fragment, session, areAsRun: areAsRun)
       return written
     }
   }
@@ -269,6 +278,7 @@ struct TabletWrite {
       else {
         throw failure.cause
       }
+      transaction.hasUnloggedLocks = true
       return try await engine.lockWhole(tablet, .exclusive, transaction)
     }
     if try await Obstacles(engine: engine, transaction: transaction).waitForWriter(of: failure.rows, tablet) { return }

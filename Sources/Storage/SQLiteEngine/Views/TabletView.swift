@@ -64,8 +64,6 @@ final class TabletView {
   var limit: Int?
   /// Whether it has locked rows or the whole tablet, even without changing them.
   var holdsLocks = false
-  /// See `ForkWrite`.
-  private(set) var skipsUnchangedRows = false
   /// Of all its changes, even undone ones.
   private(set) var footprint = WriteFootprint()
   /// A running update that has had to wait for a gap lock younger than itself. Further searches wait behind it. Otherwise the
@@ -223,7 +221,6 @@ final class TabletView {
   ///   - seen: covers the commits that the statement has seen.
   func keep(_ written: ForkWrite, label: ChangeLabel?, areAsRun: Bool, seen: Moment) {
     if written.hasLocks { holdsLocks = true }
-    if written.skipsUnchangedRows { skipsUnchangedRows = true }
     guard !written.changes.isEmpty else { return }
     own.append(written.changes, columnCount: written.columnCount, label: label)
     writtenAfter = seen

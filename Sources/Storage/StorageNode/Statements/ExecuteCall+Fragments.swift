@@ -143,7 +143,11 @@ extension ExecuteCall {
 
   private func endFragment(affected: UInt64) {
     pending.done.append(.init(fragment: nextFragment, affected: affected))
-    if request.commit { affectedRows.append(affected) }
+    if request.commit {
+      affectedRows.append(affected)
+    } else if fragments[nextFragment].isWrite, let transaction {
+      pending.unloggedLocks = service.engine.unloggedLocks(of: transaction)
+    }
     nextFragment += 1
   }
 

@@ -43,8 +43,10 @@ extension StorageService {
     }
     guard let entry = transactions[id] else { return await unknownToPrepare() }
     entry.isBusy = true
+    // An older coordinator does not know that it must ask this shard last.
+    let mayBeEarly = feed.image.featureLevel < FeatureLevel.unloggedLocks && engine.unloggedLocks(of: id) != nil
     // If the engine has ended the transaction, preparing it says why.
-    if request.keepsLocks { _ = engine.keepLocks(of: id) }
+    if request.keepsLocks || mayBeEarly { _ = engine.keepLocks(of: id) }
     return await prepare(entry, preparation)
   }
 

@@ -72,6 +72,10 @@ final class ObservedShards: ShardAccess {
     try await real.commit(transactionID, on: shardID, by: sender)
   }
 
+  func unloggedLocks(of transactionID: [UInt8], on shardID: ShardID) -> UnloggedLocks? {
+    real.unloggedLocks(of: transactionID, on: shardID)
+  }
+
   func prepare(
     _ transactionID: [UInt8], as preparation: ShardRequest.Preparation, keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
