@@ -16,7 +16,7 @@ extension MySQLDefinitionCommands {
     guard !references.isEmpty || views.contains(where: { !ids.isDisjoint(with: $0.dependencies) }) else {
       return try await quietly(.drop(drop))
     }
-    try await session.atomically { () throws(SQLError) in
+    try await atomically { () throws(SQLError) in
       try await quietly(.drop(drop))
       for (child, key) in references {
         guard let parent = image.tables[key.referencedTableID], let schema = image.schemas[parent.schemaID] else {
@@ -48,7 +48,7 @@ extension MySQLDefinitionCommands {
 
   func record(_ commands: [Command]) async throws(SQLError) {
     guard !commands.isEmpty else { return }
-    try await session.atomically { () throws(SQLError) in
+    try await atomically { () throws(SQLError) in
       try await session.state.stating(text) { () throws(SQLError) in try await session.append(commands) }
     }
   }
@@ -84,7 +84,7 @@ extension MySQLDefinitionCommands {
   }
 
   private func asStep(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
-    try await backend.asStatement(usesTables: false) { () throws(SQLError) in try await session.atomically(body) }
+    try await backend.asStatement(usesTables: false) { () throws(SQLError) in try await atomically(body) }
   }
 
   private func parent(of key: PostponedForeignKey, in image: Image) -> ObjectID? {

@@ -34,7 +34,7 @@ extension MySQLDefinitionCommands {
     if isInvoker ?? (image.properties(of: kept?.id).option("security_invoker") == "true") {
       view.options += [DefinitionOption(name: "security_invoker", value: .string("true"))]
     }
-    try await session.atomically { () throws(SQLError) in
+    try await atomically { () throws(SQLError) in
       if view.orReplace, let old { try await drop(.view, [.view(old)]) }
       try await run(.createView(view))
       guard let id = session.image.relation(named: view.name.name, in: schema.id)?.id else { return }
@@ -54,7 +54,7 @@ extension MySQLDefinitionCommands {
   /// ALTER TABLE. The catalog refuses a new type for a column of a view, so MySQL's views are then made anew around the change.
   func alter(_ table: TableDefinition, _ changes: [MySQLDefinition.Change]) async throws(SQLError) {
     guard try retypesView(table, changes) else { return try await MySQLTableChanges(self, table).apply(changes) }
-    try await session.atomically { () throws(SQLError) in
+    try await atomically { () throws(SQLError) in
       try await session.catalogWriter.lockForDefinition([table.id])
       var saved = views(reading: table.id).map { PostponedView($0, session.state.alterationPlanner(session.image)) }
       try await record([.dropViews(saved.map(\.definition.id), isCascade: false)])
@@ -84,7 +84,7 @@ extension MySQLDefinitionCommands {
       }
     }
     guard !readers.isEmpty else { return try await change() }
-    try await session.atomically { () throws(SQLError) in
+    try await atomically { () throws(SQLError) in
       try await session.catalogWriter.lockForDefinition([id])
       let before = session.image
       try await change()
@@ -122,7 +122,7 @@ extension MySQLDefinitionCommands {
 
   /// Runs renames as one. Afterwards the views of MySQL's dialect read the relations that now have the old names.
   func renaming(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
-    try await session.atomically { () throws(SQLError) in
+    try await atomically { () throws(SQLError) in
       let before = session.image
       try await body()
       var unbound: [ObjectID] = []

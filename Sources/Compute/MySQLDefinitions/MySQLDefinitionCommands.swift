@@ -15,6 +15,8 @@ import TableLocking
 /// Carries out a definition of MySQL's dialect by those of PostgreSQL's. Several of them run in one transaction.
 @LoopActor
 struct MySQLDefinitionCommands {
+  private static let maximumAttempts = 10
+
   let runner: MySQLSessionDefinitions
   let backend: MySQLBackend
   /// For the history in the metadata log.
@@ -117,7 +119,7 @@ struct MySQLDefinitionCommands {
           session.image.role(named: user) == nil
             ? .createUser(user, password: password, ifNotExists: false) : .setPassword(user: user, password))
       }
-      try await session.atomically { () throws(SQLError) in try await grant(statement) }
+      try await atomically { () throws(SQLError) in try await grant(statement) }
     case .common(let statement): try await run(statement)
     }
   }
@@ -138,9 +140,11 @@ struct MySQLDefinitionCommands {
   }
 
   func run(_ statement: Statement) async throws(SQLError) {
-    _ = try await session.execute(
-      PreparedCommand(text: text, tree: statement, isInner: true), parameters: [], endsTransaction: true)
-    try await session.commitImplicitTransaction()
+    try await retrying { () throws(SQLError) in
+      _ = try await session.execute(
+        PreparedCommand(text: text, tree: statement, isInner: true), parameters: [], endsTransaction: true)
+      try await session.commitImplicitTransaction()
+    }
     if session.transaction == nil { runner.hasCommittedStep = true }
   }
 
@@ -153,6 +157,26 @@ struct MySQLDefinitionCommands {
     let former = (backend.warnings, backend.completion.warnings)
     try await body()
     (backend.warnings, backend.completion.warnings) = former
+  }
+
+  /// Runs definitions as one step. The body may run again after a rollback.
+  func atomically(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+    try await retrying { () throws(SQLError) in try await session.atomically(body) }
+  }
+
+  /// Repeats a step whose own transaction a move or a failover has rolled back. The client cannot, once earlier steps are committed.
+  private func retrying(_ step: () async throws(SQLError) -> Void) async throws(SQLError) {
+    let ownsTransaction = session.transaction == nil || runner.hasCommittedStep && !session.state.isInBlock
+    let warnings = (backend.warnings, backend.completion.warnings)
+    for attempt in 1... {
+      do { return try await step() } catch {
+        guard ownsTransaction, error.sqlState == .serializationFailure, attempt < Self.maximumAttempts else { throw error }
+      }
+      await session.transactionFailed()
+      (backend.warnings, backend.completion.warnings) = warnings
+      // This node may not have the new route yet.
+      try? await loopSleep(milliseconds: attempt * attempt)
+    }
   }
 
   /// Throws if the GRANT would fail whoever gets it. A rollback does not undo new users and passwords.

@@ -46,7 +46,7 @@ struct MySQLProgramCommands {
 
   /// One record with the statement, as other definitions have.
   private func record(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
-    try await session.atomically { () throws(SQLError) in
+    try await definitions.atomically { () throws(SQLError) in
       try await session.state.stating(definitions.text, body)
     }
   }

@@ -59,7 +59,7 @@ extension MySQLTableChanges {
     column.type = try definitions.completed(column, seen.collation, was: seen.type(index))
     let old = table.columns[index]
     guard old.name == column.name else {
-      return try await session.atomically { () throws(SQLError) in
+      return try await definitions.atomically { () throws(SQLError) in
         try await rename(index, to: column.name)
         try await change(index, to: column)
       }
@@ -82,7 +82,7 @@ extension MySQLTableChanges {
     guard column.isAutoIncrement && old.identity == nil || !checks.isEmpty else {
       return try await redefine(index, as: column)
     }
-    try await session.atomically { () throws(SQLError) in
+    try await definitions.atomically { () throws(SQLError) in
       for check in checks { try await alter(.dropConstraint(check.name, ifExists: false, isCascade: false)) }
       try await redefine(index, as: column)
       for check in checks {
@@ -189,7 +189,7 @@ extension MySQLTableChanges {
   private func aggregate(_ expression: Expression) async throws(SQLError) -> Int64 {
     let query = SelectStatement([expression], from: [.table(name, alias: nil)], mode: [])
     var result: Int64 = 0
-    try await session.atomically { () throws(SQLError) in
+    try await definitions.atomically { () throws(SQLError) in
       result = try await definitions.backend.evaluate([.subquery(Subquery(kind: .scalar, query: query))])[0].integer()
     }
     return result

@@ -137,7 +137,7 @@ extension MySQLTableChanges {
     guard table.partitioning?.strategy != .hash else {
       throw SQLError(mysql: 1512, "DROP PARTITION can only be used on RANGE/LIST partitions")
     }
-    try await session.atomically { () throws(SQLError) in
+    try await definitions.atomically { () throws(SQLError) in
       try await session.catalogWriter.lockForDefinition([table.id])
       for name in names where try session.catalog.table(partition(name)).partition?.parentID != table.id {
         throw SQLError(mysql: 1507, "Unknown partition '\(name)'")

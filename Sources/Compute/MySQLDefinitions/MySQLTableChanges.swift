@@ -36,7 +36,7 @@ struct MySQLTableChanges {
       for change in changes { try await statement.apply(change) }
       return
     }
-    try await session.atomically { () throws(SQLError) in
+    try await definitions.atomically { () throws(SQLError) in
       for change in changes.sorted(by: { $0.turn < $1.turn }) { try await statement.apply(change) }
       try session.state.planner().checkRowDefaults(of: table)
     }
@@ -94,14 +94,14 @@ struct MySQLTableChanges {
     case .rename(let new):
       try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }
     case .addPartitions(let partitions, let subpartitioning):
-      try await session.atomically { () throws(SQLError) in try await add(partitions, subpartitioning) }
+      try await definitions.atomically { () throws(SQLError) in try await add(partitions, subpartitioning) }
     case .replacePartitions(let names, let partitions):
-      try await session.atomically { () throws(SQLError) in try await replacePartitions(names, by: partitions) }
+      try await definitions.atomically { () throws(SQLError) in try await replacePartitions(names, by: partitions) }
     case .addHashPartitions(let count):
-      try await session.atomically { () throws(SQLError) in try await addHashPartitions(count) }
+      try await definitions.atomically { () throws(SQLError) in try await addHashPartitions(count) }
     case .repartition(let partitioning):
       try definitions.backend.checkCanReplace(first.id)
-      try await session.atomically { () throws(SQLError) in try await repartition(partitioning) }
+      try await definitions.atomically { () throws(SQLError) in try await repartition(partitioning) }
     case .dropPartitions(let names, let onlyRows): try await dropPartitions(names, onlyRows: onlyRows)
     }
   }
@@ -231,7 +231,7 @@ struct MySQLTableChanges {
       }
       actions.append(.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns))))
       guard prefixIndex(of: key, on: columns) != nil else { return try await alter(actions) }
-      return try await session.atomically { () throws(SQLError) in
+      return try await definitions.atomically { () throws(SQLError) in
         try await alter(actions)
         try await enforcePrefixes(ofPrimaryKey: key, on: columns)
       }

@@ -22,7 +22,6 @@ SELECT algorithm FROM information_schema.views WHERE table_name = 'third';
 -- ALTER VIEW and changes of the table keep the algorithm, but CREATE OR REPLACE does not.
 ALTER VIEW third AS SELECT *, n / 3 AS part FROM share;
 --> OK
--- unwrapped: it commits in steps, and a stale route after the first one gives error 1180
 ALTER TABLE share ADD extra int FIRST;
 --> OK
 ALTER TABLE share MODIFY n bigint;
