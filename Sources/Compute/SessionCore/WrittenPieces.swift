@@ -22,6 +22,7 @@ package struct WrittenPieces {
 
 extension Image {
   /// Without a primary key, InnoDB identifies rows by the first unique index whose columns are all NOT NULL.
+  /// The engine has no image, and finds the same index in a tablet's own schema (`identifyingIndex`).
   package func identifyingKey(of table: TableDefinition) -> IndexDefinition? {
     rowKey(of: table.id)
       ?? indexes(of: table.id).filter { $0.keyColumns?.allSatisfy { table.columns[$0 - 1].isNotNull } == true }

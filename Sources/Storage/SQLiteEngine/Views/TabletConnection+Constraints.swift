@@ -3,7 +3,7 @@ import StorageEngine
 import TabletSQL
 
 extension TabletConnection {
-  /// Without a primary key, InnoDB identifies rows by the first unique index whose columns are all NOT NULL.
+  /// The name of `Image.identifyingKey` in a tablet without a primary key. A fork may have another definition than the catalog.
   func identifyingIndex() throws(EngineFailure) -> String? {
     guard try rowLocking().hasHiddenKey else { return nil }
     let name = TabletSchema.literal(.text(TabletSchema.tableName(tablet)))

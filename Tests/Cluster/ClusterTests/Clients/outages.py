@@ -75,13 +75,15 @@ wait_for_status(kunlog, data, 0)
 
 # A node needs the metadata log or a shard. Without both it sends its clients elsewhere.
 with silent("meta"):
-    db.execute("select pg_sleep(5); insert into one values (2)")
-    assert (readiness(), login_error()) == (200, "")
+    db.execute("select pg_sleep(5)")
     eventually("the manager is not ready", lambda: readiness("manager-1") == 503)
-    with silent("storage"):
-        assert refused(db, "select from one") == "08006"
-        eventually("the node is not ready", lambda: readiness() == 503)
-        eventually("it refuses logins", lambda: "cannot serve" in login_error())
-    eventually("it serves again", lambda: readiness() == 200 and refused(db, "select from one") is None)
+    with silent("manager"):
+        db.execute("insert into one values (2)")
+        assert (readiness(), login_error()) == (200, "")
+        with silent("storage"):
+            assert refused(db, "select from one") == "08006"
+            eventually("the node is not ready", lambda: readiness() == 503)
+            eventually("it refuses logins", lambda: "cannot serve" in login_error())
+        eventually("it serves again", lambda: readiness() == 200 and refused(db, "select from one") is None)
 assert value(db, "select sum(n) from one") == 3
 eventually("the manager is ready again", lambda: readiness("manager-1") == 200)
