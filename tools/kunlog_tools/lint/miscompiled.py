@@ -1,14 +1,19 @@
-"""Finds the two patterns that Swift 6.3.1 compiles wrongly. Both end a process; tools/lint keeps them out.
+"""Finds the three patterns that Swift 6.3.1 compiles wrongly. Each can end a process; tools/lint keeps them out.
 
 - An async function overruns its frame if a SIMD value of more than 16 bytes lives across an `await`
   (swiftlang/swift#91639). Any type can come to live there, so the sources use no SIMD type at all.
 - If the right side of `??`, `&&` or `||` makes an enum case with several values, the compiler assumes that this side does
   not throw (like swiftlang/swift#91937). Closures in braces are not affected.
+- Without the optimizer, a caller can copy a large struct from a `_read` accessor's frame after that frame is freed, as in
+  `return (scope.program, text())`. Sizes do not show in the source, so only the listed accessors are allowed.
 """
 import re
 from collections.abc import Iterator
 
 SIMD = re.compile(r"\bSIMD\d+\b")
+READ_ACCESSOR = re.compile(r"\b_read\s*\{\s*(?:yield ([\w.]+)\s*\})?")
+# What the accessors of hot paths yield: a small struct, and the value of the generic `Boxed`.
+ALLOWED_YIELDS = {"configurations.current", "box.value", "objects.value"}
 LAZY_OPERATOR = re.compile(r"(?<=\s)(\?\?|&&|\|\|)(?=\s)")
 # The formatter breaks a line before an operator or a member.
 CONTINUATION = re.compile(r"\n\s*(\.\w|[-+*/%<>=!&|?:^~]+\s|(as|is)\b)")
@@ -119,6 +124,10 @@ def problems(files: dict[str, str]) -> list[str]:
         for simd in SIMD.finditer(code):
             line = code.count("\n", 0, simd.start()) + 1
             found.append(f"{path}:{line}: Swift 6.3.1 can overrun an async frame that holds a SIMD value; use integers")
+        for accessor in READ_ACCESSOR.finditer(code):
+            if accessor.group(1) not in ALLOWED_YIELDS:
+                line = code.count("\n", 0, accessor.start()) + 1
+                found.append(f"{path}:{line}: Swift 6.3.1 can use a large value from _read after freeing it; use get")
         for operator in LAZY_OPERATOR.finditer(code):
             side = right_side(code, operator.end())
             called = [name for name in STATIC_CALL.findall(side) if name in cases]

@@ -25,7 +25,7 @@ final class BodyParser {
   var location: SourceLocation { parser.location }
   var mode: MySQLMode { parser.mode }
   var scope: ProgramScope {
-    _read { yield parser.programScope! }
+    get { parser.programScope! }
     _modify { yield &parser.programScope! }
   }
 
@@ -68,8 +68,7 @@ final class BodyParser {
     guard definition?.isAggregate != true || scope.fetchesGroupRows else {
       throw SQLError(mysql: 4106, "An aggregate function needs FETCH GROUP NEXT ROW")
     }
-    // Not by way of `scope`: without the optimizer, Swift 6.3.1 copies the program after the accessor has freed it.
-    return (parser.programScope!.program, parser.lexer.text(parser.tokens[start].start..<parser.peek(-1).end))
+    return (scope.program, parser.lexer.text(parser.tokens[start].start..<parser.peek(-1).end))
   }
 
   func step(_ name: String, _ action: Program.Action) -> Program.Step {
