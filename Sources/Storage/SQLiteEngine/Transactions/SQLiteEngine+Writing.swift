@@ -32,6 +32,7 @@ extension SQLiteEngine {
       }
       // No schema change comes while it may change rows.
       try checkDefinitions(fragment, transaction)
+      if fragment.kind == .tabletLock { transaction.hasUnloggedLocks = true }
       guard !fragment.kind.locksTablet else { return 0 }
       if transaction.memoryBytes > spill.thresholdBytes { try await spillChanges(of: transaction) }
       guard fragment.kind == .valueLocks else {
