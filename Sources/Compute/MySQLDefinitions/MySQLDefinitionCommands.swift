@@ -170,7 +170,9 @@ struct MySQLDefinitionCommands {
     let warnings = (backend.warnings, backend.completion.warnings)
     for attempt in 1... {
       do { return try await step() } catch {
-        guard ownsTransaction, error.sqlState == .serializationFailure, attempt < Self.maximumAttempts else { throw error }
+        guard ownsTransaction, error.sqlState == .serializationFailure, attempt < Self.maximumAttempts else {
+          throw error
+        }
       }
       await session.transactionFailed()
       (backend.warnings, backend.completion.warnings) = warnings

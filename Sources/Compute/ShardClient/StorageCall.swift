@@ -203,7 +203,9 @@ final class StorageCall: ShardCall {
       request.sequence = client.lastSequence
     }
     state = .open(link.send(request), node)
-    if !request.commits, keeper == nil, !request.transactionID.isEmpty { contact.transactions[transaction] = (node, nil) }
+    if !request.commits, keeper == nil, !request.transactionID.isEmpty {
+      contact.transactions[transaction] = (node, nil)
+    }
     return true
   }
 

@@ -206,7 +206,9 @@ struct PreparedTransactionTests {
     shard.metadata.createTable(1)
     _ = try await (shard.insert(1, "a"), shard.insert(2, "b"), shard.insert(3, "c"))
     shard.metadata.isSilent = true
-    func report(_ sql: String, in name: [UInt8], continues: Bool = false, locksGaps: Bool = false) async throws -> UnloggedLocks? {
+    func report(_ sql: String, in name: [UInt8], continues: Bool = false, locksGaps: Bool = false) async throws
+      -> UnloggedLocks?
+    {
       let update = shard.request(sql, in: name, continues: continues, locking: .rows)
       update.fragments[0].counting = .init(changed: 1, unchanged: 1)
       update.fragments[0].locksGaps = locksGaps
@@ -216,8 +218,10 @@ struct PreparedTransactionTests {
     let (other, transaction) = (shard.newID(), shard.newID())
     #expect(try await report("UPDATE t1 SET name = 'three' WHERE id = 3", in: other) == nil)
     #expect(try await report("UPDATE t1 SET name = name WHERE id < 2", in: transaction) == .withoutChanges)
-    #expect(try await report("UPDATE t1 SET name = 'two' WHERE id = 2", in: transaction, continues: true) == .withChanges)
-    #expect(try await report("DELETE FROM t1 WHERE id > 9", in: other, continues: true, locksGaps: true) == .withChanges)
+    #expect(
+      try await report("UPDATE t1 SET name = 'two' WHERE id = 2", in: transaction, continues: true) == .withChanges)
+    #expect(
+      try await report("DELETE FROM t1 WHERE id > 9", in: other, continues: true, locksGaps: true) == .withChanges)
     #expect(try await prepare(shard, transaction, keepsLocks: true))
     await shard.stopNode(try await shard.leader())
     let refused = await #expect(throws: ShardFailure.self) { try await prepare(shard, transaction, keepsLocks: true) }

@@ -11,9 +11,9 @@ import re
 from collections.abc import Iterator
 
 SIMD = re.compile(r"\bSIMD\d+\b")
-READ_ACCESSOR = re.compile(r"\b_read\s*\{\s*(?:yield ([\w.]+)\s*\})?")
-# What the accessors of hot paths yield: a small struct, and the value of the generic `Boxed`.
-ALLOWED_YIELDS = {"configurations.current", "box.value", "objects.value"}
+READ_ACCESSOR = re.compile(r"\b_read\s*\{\s*(?:yield (\S+)\s*\})?")
+# What they yield: a small struct, the value of the generic `Boxed`, and two values that cannot be copied.
+ALLOWED_YIELDS = {"configurations.current", "box.value", "objects.value", "core.raft", "nodes[id]!.core"}
 LAZY_OPERATOR = re.compile(r"(?<=\s)(\?\?|&&|\|\|)(?=\s)")
 # The formatter breaks a line before an operator or a member.
 CONTINUATION = re.compile(r"\n\s*(\.\w|[-+*/%<>=!&|?:^~]+\s|(as|is)\b)")

@@ -82,11 +82,14 @@ import Testing
     #expect(cluster.shards.prepares.sorted() == [one, two])
   }
 
-  @Test func `A shard where a write has locked an unchanged row is asked after the others have prepared`() async throws {
+  @Test func `A shard where a write has locked an unchanged row is asked after the others have prepared`() async throws
+  {
     let cluster = try await cluster()
     try await cluster.run("create table mutex (id int primary key, n int) with (shard = 1)")
     try await cluster.run("insert into mutex values (1, 0)")
-    for (isChanged, rows, asked) in [(true, "(2)", [one, two]), (false, "(2)", [two, one]), (false, "(1), (2)", [one, two, one])] {
+    for (isChanged, rows, asked) in [
+      (true, "(2)", [one, two]), (false, "(2)", [two, one]), (false, "(1), (2)", [one, two, one]),
+    ] {
       try await cluster.run("begin")
       try await cluster.run("insert into mutex values (1, 0) on conflict (id) do update set n = 1 where \(isChanged)")
       try await cluster.run("insert into t values \(rows)")
