@@ -21,13 +21,14 @@ private struct Schema {
   ///   - distinct: the numbers of values of each column in 10,000 rows.
   mutating func add(
     _ name: String, _ columns: String, key: [Int] = [1], indexed: [Int] = [], owners: [Int: String] = [:],
-    distinct: [Int] = []
+    distinct: [Int] = [], isMySQL: Bool = false
   ) {
     let (id, schema, names) = (newID(), ObjectID(rawValue: 2200), columns.split(separator: " ").map(String.init))
     ids[name] = id
     var table = TableDefinition(
       id: id, schemaID: schema, name: name, ownerID: schema,
       columns: names.map { .init(name: $0, type: .int8, isNotNull: true) })
+    if isMySQL { table.options["mysql.collation"] = "utf8mb4_general_ci" }
     var options = ForeignKeyOptions()
     options.onDelete = .cascade
     for (column, parent) in owners {
@@ -131,6 +132,20 @@ private struct Schema {
     #expect(try schema.layout(of: "history") == ["w_id", "d_w_id", "c_w_id", "o_w_id", "no_w_id", "s_w_id", "h_w_id"])
     let remainders = (1...8).map { PieceHashing.inTurn.hash(.integer($0), as: .int4) % 4 }
     #expect(remainders.sorted() == [0, 0, 1, 1, 2, 2, 3, 3])
+  }
+
+  @Test(arguments: [("orders", false, ["lines"]), ("orders", true, ["orders"]), ("lines", false, ["orders"]), ("lines", true, [])])
+  func theManagerSplitsNoMySQLTableWithoutAPrimaryKey(large: String, isMySQL: Bool, splitFirst: [String]) {
+    var (schema, planner) = (Schema(), PiecePlanner())
+    schema.add("orders", "id", isMySQL: isMySQL)
+    schema.add("lines", "basket", key: [], owners: [1: "orders"], isMySQL: isMySQL)
+    let image = schema.image
+    let tablets = image.tablets.values.map {
+      RebalanceCluster.Tablet(id: $0.id, shard: $0.shardID, sizeBytes: $0.tableID == schema.ids[large] ? 8 << 30 : 0)
+    }
+    let cluster = RebalanceCluster(shards: (1...2).map { .init(id: ShardID(rawValue: $0)) }, tablets: tablets)
+    let steps = planner.steps(cluster, [], image, nowMilliseconds: 0)
+    #expect(steps.compactMap(\.reshaping).compactMap { image.tables[$0.tableID]?.name } == splitFirst)
   }
 
   @Test func aColumnOfFewValuesIsNoKey() throws {

@@ -23,6 +23,12 @@ package struct SplitLayout: Sendable {
       image.isSplit(table.id) && key != nil && key != image.pieceKey(of: table.id)
     }
 
+    /// Whether a split changes the order of MySQL's scans. Only a primary key can restore that order across pieces.
+    package func losesOrder(_ image: Image) -> Bool {
+      !image.isSplit(table.id) && image.rowKey(of: table.id) == nil
+        && image.ancestry(of: table).flatMap(\.options.keys).contains { $0.hasPrefix(TableDefinition.mysqlOptionPrefix) }
+    }
+
     /// The migrations, one after another, that give it `count` hash pieces; nil if that needs a merge first. The sources of each
     /// must be brought to one shard before.
     package func reshapings(into count: Int, _ image: Image) -> [Reshaping]? {

@@ -16,10 +16,10 @@ struct SplitChooser {
     spared = Set(cluster.tablets.filter(\.isPinned).compactMap { image.tablets[$0.id]?.tableID })
   }
 
-  /// nil if the table has no split key.
+  /// nil if the table has no split key, or only an operator may split it.
   func split(of table: TableDefinition, into wanted: Int, over shards: [ShardID]) -> PlannedSplit? {
     var layout = layouts.layout(of: table, pieces: wanted)
-    layout.members.removeAll { spared.contains($0.table.id) || $0.needsRecut(image) }
+    layout.members.removeAll { spared.contains($0.table.id) || $0.needsRecut(image) || $0.losesOrder(image) }
     guard let first = layout.members.first, first.table.id == table.id, first.key != nil else { return nil }
     // A table joins its family with as many pieces as that has.
     let count = layout.members.compactMap { image.tablets(of: $0.table.id).compactMap(\.piece?.hash?.modulus).min() }

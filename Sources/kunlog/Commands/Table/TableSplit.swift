@@ -76,6 +76,11 @@ struct TableSplit: AsyncParsableCommand {
     let (estimator, takers) = (SplitEstimator(statements, run.image), run.takers(beside: pieces[0]))
     let home = takers.firstIndex(of: pieces[0].shardID) ?? 0
     let split = estimator.improved(PlannedSplit(layout, pieces: count, over: Array(takers[home...] + takers[..<home])))
+    for member in split.layout.members where member.losesOrder(run.image) {
+      print(
+        "\(run.name(of: member.table)): has no primary key, so its rows lose their order of insertion. "
+          + "MySQL queries without ORDER BY can then give other results.")
+    }
     guard !dryRun else { return await SplitPreview(run: run).show(split, estimator.estimate([split]), computeNodes) }
     let members = split.layout.members
     // A new cut gathers the pieces, so it must spread them again.
