@@ -302,7 +302,7 @@ package struct FetchSchedule {
     else { return false }
     let copies = copies(link, input)
     return (!keys.isComplete || keys.sizeBytes * copies > KeySet.maximumBytes || min(leastBatches, keys.count) > 1)
-      && keys.count <= batchedCount(link, of: input) && keys.longestBytes <= KeyBatches.maximumBytes
+      && keys.count <= batchedCount(link, of: input) && !keys.hasOverlongKey
   }
 
   // MARK: Asking
@@ -370,7 +370,9 @@ package struct FetchSchedule {
     if unsent.isEmpty {
       guard !keys.isEmpty else { return nil }
       states[input].used[0].keys = batches.take(from: &keys)
-      let used = states[input].used
+      var used = states[input].used
+      // A long key leaves no room for those of other links.
+      if used[0].keys.sizeBytes > KeyBatches.maximumBytes { used = [used[0]] }
       unsent = narrowed(inputs[input], by: used, searched: used.indices.map { $0 == 0 })[...]
     }
     let fragments = unsent.prefix(batches.fragmentsAtOnce(for: states[input].used[0].keys))

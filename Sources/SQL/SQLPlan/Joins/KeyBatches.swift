@@ -5,6 +5,8 @@ import SQLTypes
 package struct KeyBatches {
   /// For all copies of a batch. The keys of other links get the other half.
   static let maximumBytes = KeySet.maximumBytes / 2
+  /// For the JSON of a longer key, which goes alone: what a request of 16 MiB has left beside the statement.
+  static let maximumKeyBytes = 12 << 20
 
   /// The input that is fetched by them.
   package let input: Int

@@ -16,7 +16,8 @@ struct KeySet {
   private var others: Set<[UInt8]> = []
   private var sampledHashes: Set<UInt64> = []
   private(set) var sizeBytes = 0
-  private(set) var longestBytes = 0
+  /// Whether a key is too long even for a batch of its own.
+  private(set) var hasOverlongKey = false
 
   /// An estimate, unless the set is complete.
   var count: Int { integers.count + others.count + sampledHashes.count * Self.sampling }
@@ -31,7 +32,7 @@ struct KeySet {
     case Self.textTag where !value.dropFirst(Self.headerBytes).contains(0), Self.blobTag, Self.integerTag: break
     default: return false
     }
-    longestBytes = max(longestBytes, value.count)
+    if value.count > KeyBatches.maximumBytes, Self.jsonBytes(value) > KeyBatches.maximumKeyBytes { hasOverlongKey = true }
     if isComplete { insert(value) } else { sample(value) }
     return isComplete || count <= batchedCount
   }
@@ -81,8 +82,7 @@ struct KeySet {
     for value in others.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
       bytes += value[0] == Self.blobTag ? #""\\x"#.utf8 : #"""#.utf8
       for byte in value.dropFirst(Self.headerBytes) {
-        let isEscaped = byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
-        guard isEscaped || value[0] == Self.blobTag else {
+        guard Self.isEscaped(byte) || value[0] == Self.blobTag else {
           bytes.append(byte)
           continue
         }
@@ -93,6 +93,14 @@ struct KeySet {
     }
     if count > 0 { bytes.removeLast() }
     return String(decoding: bytes + [UInt8(ascii: "]")], as: UTF8.self)
+  }
+
+  private static func isEscaped(_ byte: UInt8) -> Bool { byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") }
+
+  /// The length of a text or blob in `json`.
+  private static func jsonBytes(_ value: UnsafeRawBufferPointer) -> Int {
+    let bytes = value.dropFirst(headerBytes)
+    return value[0] == blobTag ? 2 * bytes.count : bytes.count + 5 * bytes.count(where: isEscaped)
   }
 
   /// SQL for a key of this type, from the `value` of `json`.

@@ -41,7 +41,7 @@ WITH gone AS (DELETE FROM hit RETURNING path) SELECT count(*), sum(id) FROM gone
 --> [count int8 | sum int8]
 --> 180 | 9050
 -- One key is too long to go to all pieces at once.
-INSERT INTO hit VALUES (1, repeat('a', 900000)), (2, '7');
+INSERT INTO hit VALUES (1, repeat('a', 2200000)), (2, '7');
 --> INSERT 0 2
 SELECT short('SELECT count(*), sum(p.id) FROM hit LEFT JOIN page p USING (path)');
 --> [short text]
