@@ -134,7 +134,9 @@ private struct Schema {
     #expect(remainders.sorted() == [0, 0, 1, 1, 2, 2, 3, 3])
   }
 
-  @Test(arguments: [("orders", false, ["lines"]), ("orders", true, ["orders"]), ("lines", false, ["orders"]), ("lines", true, [])])
+  @Test(arguments: [
+    ("orders", false, ["lines"]), ("orders", true, ["orders"]), ("lines", false, ["orders"]), ("lines", true, []),
+  ])
   func theManagerSplitsNoMySQLTableWithoutAPrimaryKey(large: String, isMySQL: Bool, splitFirst: [String]) {
     var (schema, planner) = (Schema(), PiecePlanner())
     schema.add("orders", "id", isMySQL: isMySQL)

@@ -80,7 +80,7 @@ struct MySQLDefinitionCommands {
       if ifExists, try session.catalog.optionalRelation(name) == nil { return }
       let table = try session.catalog.table(name)
       try session.catalog.checkOwner(of: .table(table))
-      try await alter(table, changes)
+      try await ZonedColumns(alteration: MySQLTableChanges(self, table)).apply(changes)
     case .renameTables(let old, let new):
       try await renaming { () throws(SQLError) in
         try await lockTogether(old.map(backend.catalogName))

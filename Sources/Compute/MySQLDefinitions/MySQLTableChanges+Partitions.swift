@@ -132,6 +132,7 @@ extension MySQLTableChanges {
 
   func dropPartitions(_ names: [String], onlyRows: Bool) async throws(SQLError) {
     if onlyRows {
+      try MySQLTable.checkSelection(names.compactMap { try? session.catalog.relation(partition($0)) })
       return try await definitions.run(.truncate(names.map(partition), restartIdentity: false, isCascade: false))
     }
     guard table.partitioning?.strategy != .hash else {

@@ -26,7 +26,9 @@ package struct SplitLayout: Sendable {
     /// Whether a split changes the order of MySQL's scans. Only a primary key can restore that order across pieces.
     package func losesOrder(_ image: Image) -> Bool {
       !image.isSplit(table.id) && image.rowKey(of: table.id) == nil
-        && image.ancestry(of: table).flatMap(\.options.keys).contains { $0.hasPrefix(TableDefinition.mysqlOptionPrefix) }
+        && image.ancestry(of: table).flatMap(\.options.keys).contains {
+          $0.hasPrefix(TableDefinition.mysqlOptionPrefix)
+        }
     }
 
     /// The migrations, one after another, that give it `count` hash pieces; nil if that needs a merge first. The sources of each

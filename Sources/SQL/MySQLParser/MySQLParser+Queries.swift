@@ -276,6 +276,7 @@ extension MySQLParser {
     let (partitions, alias) = (try enclosed { try $0.name(of: .partition) }, table.name)
     guard partitions.count == 1 else { throw unsupported("naming several partitions") }
     table.name = MySQLQuoting.table(ofPartition: partitions[0], in: alias)
+    table.isSelectedPartition = true
     return alias
   }
 }

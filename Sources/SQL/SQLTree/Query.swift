@@ -109,6 +109,8 @@ package struct RelationName: Sendable, Hashable {
   package var name: String
   /// False for `ONLY t`.
   package var includesDescendants: Bool
+  /// True for MySQL's `t PARTITION (p)`. `name` is then that of the partition's table.
+  package var isSelectedPartition = false
   package var location: SourceLocation
   package init(
     catalog: String? = nil, schema: String? = nil, name: String, includesDescendants: Bool = true,

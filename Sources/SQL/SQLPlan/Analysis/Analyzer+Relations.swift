@@ -50,7 +50,9 @@ extension Analyzer {
         return .virtual(virtual)
       }
       if let virtual = SystemRelations.relation(schema: schema, name: name.name) { return .virtual(virtual) }
-      if let stored = storedRelation(name.name, in: schema) { return .relation(stored) }
+      guard let stored = storedRelation(name.name, in: schema) else { continue }
+      if name.isSelectedPartition, !readsStoredText { try MySQLTable.checkSelection([stored]) }
+      return .relation(stored)
     }
     return nil
   }

@@ -32,7 +32,9 @@ struct KeySet {
     case Self.textTag where !value.dropFirst(Self.headerBytes).contains(0), Self.blobTag, Self.integerTag: break
     default: return false
     }
-    if value.count > KeyBatches.maximumBytes, Self.jsonBytes(value) > KeyBatches.maximumKeyBytes { hasOverlongKey = true }
+    if value.count > KeyBatches.maximumBytes, Self.jsonBytes(value) > KeyBatches.maximumKeyBytes {
+      hasOverlongKey = true
+    }
     if isComplete { insert(value) } else { sample(value) }
     return isComplete || count <= batchedCount
   }
@@ -95,7 +97,9 @@ struct KeySet {
     return String(decoding: bytes + [UInt8(ascii: "]")], as: UTF8.self)
   }
 
-  private static func isEscaped(_ byte: UInt8) -> Bool { byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") }
+  private static func isEscaped(_ byte: UInt8) -> Bool {
+    byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
+  }
 
   /// The length of a text or blob in `json`.
   private static func jsonBytes(_ value: UnsafeRawBufferPointer) -> Int {

@@ -33,7 +33,8 @@ package struct ComputedValues: Sendable {
     let image = statement.planner.image
     let isFill = if case .all = selection { false } else { statement.planner.session.isFillingColumn }
     if !isFill { checks = try ComputedCheck.all(of: table, statement) }
-    VirtualColumns(analyzer: statement).warnOfIgnoredSettings(table)
+    let filled: [Int]? = if isFill, case .following(let named) = selection { named } else { nil }
+    checks += try VirtualColumns(analyzer: statement).roundingChecks(of: table, columns: filled)
     guard !table.valueAttributes.isEmpty || !image.functions.isEmpty && table.columns.contains(where: \.isGenerated)
     else { return }
     let stored = TableExpressions(table, statement.planner)

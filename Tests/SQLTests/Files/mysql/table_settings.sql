@@ -64,14 +64,52 @@ INSERT INTO lap (id, at) VALUES (1, '10:00:00');
 SELECT @@warning_count AS n;
 --> [n int]
 --> 0
--- differs: a warning says that the stored column ignores the mode
---< [n int]
---< 1
 UPDATE lap SET at = '10:00:01';
 --> OK, 1 affected
 SELECT @@warning_count AS n;
 --> [n int]
 --> 0
--- differs: a warning says that the stored column ignores the mode
---< [n int]
---< 1
+INSERT INTO lap (id, at) VALUES (2, '10:00:00.1234567');
+--> OK, 1 affected
+SELECT * FROM lap;
+--> [id int | at text | s int | twice int]
+--> 1 | 10:00:01 | 1 | 2
+--> 2 | 10:00:00.1234567 | 0 | 4
+INSERT INTO lap (id, at) VALUES (3, '10:00:00.9999999');
+--> OK, 1 affected
+-- differs: the stored value would depend on the mode, so it is refused
+--< ERROR 1235 42000: Rounding a time for the generated column 's' is not supported
+UPDATE lap SET at = '10:00:00.9999999' WHERE id = 1;
+--> OK, 1 affected
+-- differs: the stored value would depend on the mode, so it is refused
+--< ERROR 1235 42000: Rounding a time for the generated column 's' is not supported
+ALTER TABLE lap ADD m int AS (minute(at)) STORED;
+--> OK
+ALTER TABLE lap ADD micro int AS (microsecond(at)) STORED;
+--> OK
+-- differs: the stored value would depend on the mode, so it is refused
+--< ERROR 1235 42000: Rounding a time for the generated column 'micro' is not supported
+-- Only an ALTER TABLE that copies the table computes stored columns in its own time zone.
+SET time_zone = '+00:00', sql_mode = @mode;
+--> OK
+CREATE TABLE shift (id int PRIMARY KEY, n int, at timestamp NULL, h int AS (hour(at)) STORED, later int AS (h + 1) STORED,
+  seen datetime ON UPDATE CURRENT_TIMESTAMP);
+--> OK
+INSERT INTO shift (id, at) VALUES (1, '2021-01-03 10:00:00'), (2, NULL);
+--> OK, 2 affected
+CREATE TRIGGER shifted BEFORE UPDATE ON shift FOR EACH ROW SET NEW.n = 1;
+--> OK
+SET time_zone = '+03:00';
+--> OK
+ALTER TABLE shift ADD extra int;
+--> OK
+SELECT h FROM shift;
+--> [h int]
+--> 10
+--> NULL
+ALTER TABLE shift MODIFY n bigint;
+--> OK
+SELECT n, h, later, seen FROM shift;
+--> [n | h int | later int | seen]
+--> NULL | 13 | 14 | NULL
+--> NULL | NULL | NULL | NULL
