@@ -14,9 +14,9 @@ import SessionCore
 struct ComputedValueCommands {
   let session: ComputeSession
 
-  /// Refuses a new expression whose routines name a table, and warns of its approximations.
+  /// Refuses a new expression whose routines name a table, or ask for a domain.
   func checkExpression(_ text: String, table: String, columns: [ColumnDefinition]) throws(SQLError) {
-    session.state.warn(about: text, table: table, columns: columns)
+    try session.state.checkDomains(in: text, table: table, columns: columns)
     let (image, none) = (session.image, ObjectID(rawValue: 0))
     guard !Mentions(text, in: image).functions.isEmpty else { return }
     let definition = TableDefinition(id: none, schemaID: none, name: table, ownerID: none, columns: columns)

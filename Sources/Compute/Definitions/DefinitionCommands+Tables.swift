@@ -290,7 +290,7 @@ extension DefinitionCommands {
   }
 
   func columnType(_ name: TypeName, _ column: String, text: String) throws(SQLError) -> SQLType {
-    let type = try session.state.declaredType(name, text: text)
+    let type = try session.state.planner().resolve(name, text: text)
     guard type.isStorable else {
       throw SQLError(
         .featureNotSupported, "columns of type \(type.displayName) are not supported",
@@ -417,7 +417,7 @@ extension DefinitionCommands {
       }
       let check = try session.state.planner().check(
         expression, table: draft.name, columns: columns, declared: MySQLTable.declaredTypes(in: draft), text: text)
-      session.state.warn(about: check.expression, table: draft.name, columns: columns)
+      try session.state.checkDomains(in: check.expression, table: draft.name, columns: columns)
       draft.checks.append(
         CheckDraft(
           name: constraint.name, column: check.column, expression: check.expression,

@@ -22,7 +22,7 @@ extension TableAlteration {
           .invalidTableDefinition, "cannot add NO INHERIT constraint to partitioned table \"\(table.name)\"")
       }
       let check = try planner.check(expression, on: table, text: text)
-      session.state.warn(about: check.expression, table: table.name, columns: table.columns)
+      try session.state.checkDomains(in: check.expression, table: table.name, columns: table.columns)
       let known = Set(texts: table.checks.map(\.name))
       try add(
         .addCheck(

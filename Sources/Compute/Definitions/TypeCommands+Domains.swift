@@ -40,7 +40,7 @@ extension TypeCommands {
   }
 
   private func storable(_ name: TypeName, text: String) throws(SQLError) -> SQLType {
-    let type = try session.state.declaredType(name, text: text)
+    let type = try session.state.planner().resolve(name, text: text)
     guard type.isStorable else {
       throw SQLError(
         .featureNotSupported, "type \(type.displayName) in this place is not supported",
@@ -67,7 +67,8 @@ extension TypeCommands {
         .syntaxError, "\(words) constraints not possible for domains", position: place(constraint, text))
     }
     let column = ColumnDefinition(name: "value", type: domain.base)
-    let check = try session.state.planner().check(expression, table: name, columns: [column], text: text)
+    let check = try session.state.planner().check(
+      expression, table: name, columns: [column], text: text, isOfDomain: true)
     guard !ComputedCheck.isPlaceholder(check.storageExpression) else {
       throw SQLError(
         .featureNotSupported, "a function that only compute nodes can run in a domain's CHECK is not supported")

@@ -19,8 +19,6 @@ package final class Admission {
   package let transactions: TransactionControl
   let lockCommands: TableLockCommands
   package let cursors: OpenCursors
-  /// The start of the client's last statement that got each warning. Its retries and routines do not repeat the warning.
-  private var warnedMicroseconds: [Approximation: Int64] = [:]
   /// The materialized view that the running statement fills.
   package var filledView: ObjectID?
   /// The tables whose changes subscribers can apply, as of an index of the catalog.
@@ -38,10 +36,6 @@ package final class Admission {
 
   package func admit(_ analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
     enter(try check(analyzed), scope)
-    for found in analyzed.dependencies.approximations where warnedMicroseconds[found] != session.statementMicroseconds {
-      warnedMicroseconds[found] = session.statementMicroseconds
-      session.warn(of: found)
-    }
   }
 
   /// The same without privileges, for a step of the running statement.
@@ -53,6 +47,7 @@ package final class Admission {
   /// Throws if the plan may not run now. Has no effects.
   package func check(_ analyzed: AnalyzedStatement) throws(SQLError) -> Permit {
     let hidesRows = try session.catalog.checkAccess(analyzed.dependencies)
+    if let refusal = analyzed.dependencies.refusal { throw refusal }
     if let view = analyzed.dependencies.isPopulated.first(where: { !$0.value && $0.key != filledView })?.key {
       throw SQLError(
         .objectNotInPrerequisiteState, "materialized view \"\(session.catalog.name(of: view))\" has not been populated",

@@ -253,9 +253,6 @@ final class Call {
       // Without a session, there is nobody to warn.
       _ = try? host.ask(.warnOfClock(literal, routine: routine.function.id))
     }
-    for found in plan!.approximations where interpreter.warned.insert(found).inserted {
-      _ = try? host.ask(.notice(level: "warning", found.warning))
-    }
     plans[sql.number] = plan
     return plan!
   }

@@ -31,8 +31,6 @@ package final class Interpreter {
   private var routines: [ObjectID: Routine] = [:]
   private var casts: [[SQLType]: ExpressionPlan] = [:]
   private var allowed: Set<ObjectID> = []
-  /// The warnings that the statement has got.
-  var warned: Set<Approximation> = []
 
   package init(host: any RoutineHost, _ planner: Planner) { (self.host, self.planner) = (host, planner) }
 
@@ -45,7 +43,6 @@ package final class Interpreter {
         session.user, session.database, session.timeZone, session.settings["datestyle"] ?? "",
         String(conversion.modes.rawValue),
       ] + session.searchPath
-    warned = []
     generation += 1
     for call in calls { call.forgetPlans() }
   }

@@ -96,7 +96,6 @@ final class ExpressionPlan {
   let places: [(slot: Int, field: Int?)]
   let target: SQLType?
   let clockLiteral: ClockLiteral?
-  let approximations: [Approximation]
   let literalSettings: LiteralSettings?
   let collation: TextCollation?
   private let used: [(slot: Int, type: SQLType)]
@@ -117,6 +116,7 @@ final class ExpressionPlan {
       throw SQLError(
         .insufficientPrivilege, "permission denied for schema \(planner.image.schemas[schema]?.name ?? "")")
     }
+    if let refusal = planned?.dependencies.refusal { throw refusal }
     // Only a query can hide the writes of its VOLATILE functions from its STABLE ones.
     if case .select = tree, tree.mysqlMode == nil, let needs = planned?.dependencies, needs.runsStableRoutines,
       (try? interpreter.mayWrite(needs.volatileRoutines) && interpreter.stableRoutinesMayRead(needs)) == true
@@ -125,7 +125,6 @@ final class ExpressionPlan {
     }
     (expression, direct, self.places, self.target) = (planned, planned?.direct, places, target)
     clockLiteral = planned?.dependencies.clockLiteral
-    approximations = planned?.dependencies.approximations ?? []
     used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }
     declared = (variables.declaredTypes, variables.fieldTypes)
     (environment, generation) = (interpreter.environment, interpreter.generation)

@@ -209,6 +209,7 @@ extension SQLType {
   package static let varbit = SQLType(oid: 1562)
   package static let money = SQLType(oid: 790)
   package static let lsn = SQLType(oid: 3220)
+  package static let xid8 = SQLType(oid: 5069)
   package static let point = SQLType(oid: 600)
   package static let xml = SQLType(oid: 142)
   /// The type `inet`.

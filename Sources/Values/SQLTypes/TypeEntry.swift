@@ -119,6 +119,8 @@ package enum TypeTable {
     scalar(774, "macaddr8", 8, .userDefined, array: 775, form: HardwareAddressForm(byteCount: 8)),
     scalar(790, "money", 8, .numeric, array: 791, form: MoneyForm()),
     scalar(3220, "pg_lsn", 8, .userDefined, array: 3221, form: LSNForm()),
+    // In PostgreSQL it is no number. Here COALESCE and UNION must match it with older columns, which are bigints.
+    scalar(5069, "xid8", 8, .numeric, array: 271, form: TransactionIDForm()),
     scalar(829, "macaddr", 6, .userDefined, array: 1040, form: HardwareAddressForm(byteCount: 6)),
     scalar(869, "inet", -1, .network, preferred: true, array: 1041, form: AddressForm(isNetwork: false)),
     scalar(1033, "aclitem", 12, .userDefined, array: 1034),

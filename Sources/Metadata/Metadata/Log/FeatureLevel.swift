@@ -164,6 +164,10 @@ package enum FeatureLevel {
   package static let exactLocales: UInt32 = 25
   /// New functions have the same collations whether or not they are inlined.
   package static let inlinedCollations: UInt32 = 26
+  /// `xid8` is a type of its own, and no longer stands for bigint.
+  package static let transactionIDs: UInt32 = 28
+  /// Compute nodes test the new checks that print an array of `regclass` or a similar type.
+  package static let namesInChecks: UInt32 = 28
   /// Aggregates with DISTINCT compare texts by their collation.
   package static let collatedAggregates: UInt32 = 21
   /// MySQL's queries have CYCLE, and DISTINCT over several arguments follows the collation of each.

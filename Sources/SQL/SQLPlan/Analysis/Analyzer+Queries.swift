@@ -268,6 +268,7 @@ extension Analyzer {
         relation: query.outputRelation, index: index, query.columns[index].type)
       keys.append(try expressions.sortKey(item, column))
     }
+    expressions.transactionIDs.note(order: keys)
     return keys
   }
 
@@ -298,7 +299,7 @@ extension Analyzer {
         throw failure(.syntaxError, "subquery must return only one column", at: subquery.location).caused(
           by: .subqueryColumnCount)
       }
-      domains.noteElements([.subquery(TypedSubquery(kind: .scalar, query: query))])
+      domains.noteElements([.subquery(TypedSubquery(kind: .scalar, query: query))], at: subquery.location)
       let element = query.columns[0].type.paddedBase
       guard let type = element.isArray ? element : element.arrayType else {
         throw failure(

@@ -47,6 +47,7 @@ extension Analyzer {
     VariableOrder(analyzer: self).warn(ofOrder: orderBy, groups: groupBy, beside: targets)
     // GROUP BY () creates one group, like an aggregate or HAVING alone.
     if groupBy.isEmpty, !core.groupBy.isEmpty, having == nil { having = .constant(.boolean(true), .bool) }
+    expressions.transactionIDs.note(order: orderBy, groups: groupBy)
     try checkGroupingKeys(groupBy, at: core.groupBy.first.map { location($0) } ?? -1)
     if mysql != nil, sets.count > 1 {
       targets = targets.map { typing.roundingKeys(groupBy, in: $0) }
@@ -126,7 +127,6 @@ extension Analyzer {
   }
 
   private func checkGroupingKeys(_ keys: [TypedExpression], at location: SourceLocation) throws(SQLError) {
-    expressions.transactionIDs.note(keys: keys)
     if keys.contains(where: { $0.contains(intoQueries: false) { if case .aggregate = $0 { true } else { false } } }) {
       throw failure(.groupingError, "aggregate functions are not allowed in GROUP BY", at: location)
     }

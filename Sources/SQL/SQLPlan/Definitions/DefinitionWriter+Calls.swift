@@ -226,5 +226,5 @@ extension DefinitionWriter {
 
 extension TypedExpression.Call {
   /// Whether it is a cast to a domain with constraints. The call has the domain's name, but its base type.
-  fileprivate var checksDomain: Bool { signature.implementation == .sqlite("pg_domain") }
+  var checksDomain: Bool { signature.implementation == .sqlite("pg_domain") }
 }

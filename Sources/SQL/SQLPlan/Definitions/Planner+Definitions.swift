@@ -22,10 +22,12 @@ extension Planner {
   ///
   /// - Parameter declared: the columns' types in MySQL's dialect. Checks from before feature level 22 ignore them.
   package func check(
-    _ expression: Expression, table: String, columns: [ColumnDefinition], declared: [MySQLType?] = [], text: String
+    _ expression: Expression, table: String, columns: [ColumnDefinition], declared: [MySQLType?] = [], text: String,
+    isOfDomain: Bool = false
   ) throws(SQLError) -> CheckTranslation {
     if let stored = expression.storedContent {
-      return try forStoredText.check(stored, table: table, columns: columns, declared: declared, text: "")
+      return try forStoredText.check(
+        stored, table: table, columns: columns, declared: declared, text: "", isOfDomain: isOfDomain)
     }
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .check
@@ -53,7 +55,9 @@ extension Planner {
     analyzer.text = text
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
-    var storage = try typed.needsComputeNode ? nil : writer.expression(resolved).plain
+    // A tablet knows only the names that objects had when they were stored. A domain's check is part of each statement.
+    let needsNames = !isOfDomain && analyzer.typing.functionLevel >= FeatureLevel.namesInChecks && typed.printsNames
+    var storage = try typed.needsComputeNode || needsNames ? nil : writer.expression(resolved).plain
     if storage == nil || !writer.parameters.isEmpty {
       let subject = "a function that only compute nodes can run in CHECK"
       guard !StoredExpression(stored, parse: parse).isMySQL else { throw analyzer.unsupported(subject) }
@@ -249,5 +253,16 @@ extension Analyzer {
     throw unsupported(
       "comparing or printing an array or a composite value with object names in a table's definition",
       hint: "Use the type oid.")
+  }
+}
+
+extension TypedExpression {
+  /// Whether it converts an array of `regclass` or a similar type to text.
+  fileprivate var printsNames: Bool {
+    contains {
+      guard case .call(let call) = $0, call.arguments.contains(where: \.type.holdsNames) else { return false }
+      return call.isCast && (call.type.elementType ?? call.type).category == .string
+        || ["concat", "concat_ws", "format"].contains(call.signature.name)
+    }
   }
 }

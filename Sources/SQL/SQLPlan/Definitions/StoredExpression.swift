@@ -109,7 +109,7 @@ extension Expression {
     return call.arguments[0]
   }
 
-  fileprivate var operands: [Expression] {
+  var operands: [Expression] {
     switch self {
     case .column, .constant, .parameter, .sqlValue, .defaultValue, .subquery: []
     case .cast(let value, _, _), .not(let value, _), .isNull(let value, _, _), .booleanTest(let value, _, _),

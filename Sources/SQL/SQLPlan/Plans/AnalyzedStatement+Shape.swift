@@ -4,7 +4,7 @@ import Metadata
 extension AnalyzedStatement {
   /// Whether tablets run the whole plan once its parameters have values. It is then one request if those lead to one shard.
   package var fitsOneRequest: Bool {
-    guard isSimple, !undoesMirror, dependencies.approximations.isEmpty, dependencies.clockLiteral == nil else {
+    guard isSimple, !undoesMirror, dependencies.clockLiteral == nil else {
       return false
     }
     switch plan {

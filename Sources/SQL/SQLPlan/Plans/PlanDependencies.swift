@@ -1,4 +1,5 @@
 import Metadata
+import SQLTree
 import SQLTypes
 
 /// The catalog objects that a plan depends on, as they were at planning time.
@@ -68,11 +69,14 @@ package struct PlanDependencies: Sendable, Hashable {
   var readsStatementTime = false
   /// See `ValueDomains.request`.
   var needsDomains = false
-  /// Whether `pg_typeof` or a polymorphic routine gets a value of a domain.
+  /// Whether a polymorphic routine gets a value of a domain, or the length of a domain pads a printed field or element.
   var passesDomain = false
+  /// Whether `pg_typeof` gets a value of a domain.
+  var showsDomain = false
   /// See `TransactionIDs`.
-  var (readsXmin, castsToXid8) = (false, false)
-  package internal(set) var approximations: [Approximation] = []
+  var (readsXmin, needsTransactionIDs) = (false, false)
+  /// See `ValueDomains.noteElements`.
+  var arraysOfDomainArrays: Set<SourceLocation> = []
   package var clockLiteral: ClockLiteral?
   /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
@@ -102,13 +106,28 @@ package struct PlanDependencies: Sendable, Hashable {
     return all
   }
 
+  /// Why the plan must not run: its result would differ from PostgreSQL's. A view with it can still be dumped and restored.
+  package var refusal: SQLError? {
+    if needsTransactionIDs {
+      return SQLError(
+        .featureNotSupported, "using xmin as a transaction ID is not supported",
+        detail: "xmin is a hash of the row's values. You can test whether it equals an earlier xmin of the same row.",
+        hint: "Store pg_current_xact_id() or a timestamp in a column.")
+    }
+    guard !arraysOfDomainArrays.isEmpty else { return nil }
+    return SQLError(
+      .featureNotSupported, "an array of a domain over an array is not supported",
+      hint: "Cast the elements to the domain's base type to get a multidimensional array.")
+  }
+
   /// Adds those of another plan for the same image.
   mutating func formUnion(_ other: PlanDependencies) {
     func merge<Key, Value>(_ path: WritableKeyPath<PlanDependencies, [Key: Value]>) {
       self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
     }
     modes.formUnion(other.modes)
-    for approximation in other.approximations { note(approximation) }
+    needsTransactionIDs = needsTransactionIDs || other.needsTransactionIDs
+    arraysOfDomainArrays.formUnion(other.arraysOfDomainArrays)
     needsDomains = needsDomains || other.needsDomains
     mysqlSettings = mysqlSettings ?? other.mysqlSettings
     clockLiteral = clockLiteral ?? other.clockLiteral

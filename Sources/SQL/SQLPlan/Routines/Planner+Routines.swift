@@ -95,6 +95,13 @@ extension Planner {
         let (result, overflow) = operation($0, $1)
         return overflow || isNarrow && Int32(exactly: result) == nil ? nil : result
       }
+    // SQLite handles NULL, and words the error of a value that fails a test.
+    case .call(let call) where call.checksDomain && (call.type == .int4 || call.type == .int8):
+      let tests = stride(from: 3, to: call.arguments.count, by: 2).flatMap { call.arguments[$0].conjuncts }
+      return ([.constant(.boolean(true), .bool)] + tests).reduce(direct(call.arguments[0], places)) { checked, test in
+        guard let checked, let test = direct(test, places) else { return nil }
+        return .integers(checked, test) { $1 == 1 ? $0 : nil }
+      }
     default: return nil
     }
   }

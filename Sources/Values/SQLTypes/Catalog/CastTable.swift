@@ -1,6 +1,7 @@
 /// The casts of `pg_cast` between supported types. `=` marks the binary-coercible ones.
 ///
 /// A text from a `citext` is computed, because SQLite would go on comparing the bare column without letter case.
+/// PostgreSQL lacks the casts of `xid8`. They serve older columns and routines of that type, which have bigint.
 enum CastTable {
   static let casts = """
     int8 int2 assignment pg_to_int2
@@ -162,6 +163,9 @@ enum CastTable {
     jsonb int8 explicit pg_jsonb_to_int8
     jsonb float4 explicit pg_jsonb_to_float4
     jsonb float8 explicit pg_jsonb_to_float8
+    xid8 int8 implicit $1
+    int8 xid8 assignment pg_in(5069, CAST($1 AS TEXT), -1)
+    int4 xid8 assignment pg_in(5069, CAST($1 AS TEXT), -1)
     uuid mysql_uuid implicit pg_in(9950, pg_out(2950, $1, -1), -1)
     mysql_uuid uuid implicit pg_in(2950, pg_out(9950, $1, -1), -1)
     """

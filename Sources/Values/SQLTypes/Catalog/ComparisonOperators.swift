@@ -12,7 +12,7 @@ enum ComparisonOperators {
       (.text, .name), (.char, .char), (.bytea, .bytea), (.date, .date), (.time, .time), (.timestamp, .timestamp),
       (.timestamptz, .timestamptz), (.uuid, .uuid), (.anyenum, .anyenum), (.inet, .inet), (.macaddr, .macaddr),
       (.macaddr8, .macaddr8), (.tid, .tid), (.bit, .bit), (.varbit, .varbit), (.money, .money), (.ltree, .ltree),
-      (.lsn, .lsn), (.mysqlUUID, .mysqlUUID),
+      (.lsn, .lsn), (.xid8, .xid8), (.mysqlUUID, .mysqlUUID),
     ] + SQLType.plainRanges.map { ($0, $0) }
 
   /// Types that only have `=` and `<>`.

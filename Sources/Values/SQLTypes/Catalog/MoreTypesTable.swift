@@ -58,6 +58,8 @@ enum MoreTypesTable {
 
   static let aggregates = """
     sum money => money pg_sum_int ~ pg_sum_int ~ pg_sum_int
+    min xid8 => xid8 min ~ min($1) ~ min
+    max xid8 => xid8 max ~ max($1) ~ max
     min pg_lsn => pg_lsn min ~ min($1) ~ min
     max pg_lsn => pg_lsn max ~ max($1) ~ max
     min money => money min ~ min($1) ~ min

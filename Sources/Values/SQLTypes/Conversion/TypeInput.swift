@@ -40,7 +40,7 @@ package enum TypeInput {
     case SQLType.interval.oid:
       return .blob(try IntervalInput.parse(text, type: type, style: context.intervalStyle).stored)
     case SQLType.oid.oid: return .integer(try objectIdentifier(text, "oid"))
-    case SQLType.xid.oid: return .integer(try objectIdentifier(text, "xid"))
+    case SQLType.xid.oid: return .integer(Int64(try TransactionIDForm.number(text, type: "xid") & 0xFFFF_FFFF))
     case SQLType.cid.oid: return .integer(try objectIdentifier(text, "cid"))
     case SQLType.int2vector.oid, SQLType.oidvector.oid: return .text(text)
     default: return try other(text, type, context)

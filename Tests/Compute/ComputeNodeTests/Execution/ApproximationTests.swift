@@ -1,4 +1,5 @@
 import EventLoop
+import SQLTypes
 import Testing
 
 @Suite(.stopsClusters) @LoopActor struct ApproximationTests {
@@ -14,33 +15,33 @@ import Testing
     }
   }
 
-  @Test func `Uses that need a real transaction ID warn, and optimistic locking does not`() async throws {
-    try await expect([
-      "create table t (id int primary key, a int)": nil,
-      "update t set a = 1 where id = 1 and xmin = '7' returning xmin": nil,
-      "select xmin::text from t where xmin::text::bigint = 7 order by id": nil,
-      "select a from t where id = 1 and xmin::text::bigint > 7": "xmin is a hash",
-      "select * from (select xmin::text as v from t) s order by v::bigint": "xmin is a hash",
-      "select max(xmin::text::bigint) from t": "xmin is a hash",
-      "select xmin, count(*) from t group by 1": "xmin is a hash",
-      "select xmin::text = txid_current()::text from t": "xmin is a hash",
-      "select pg_current_xact_id() > '7'::xid8": nil,
-      "select pg_typeof(pg_current_xact_id())": "xid8",
-      "create table u (x xid8)": "xid8",
-    ])
+  @Test func `A statement is refused if it needs a real xmin, or a domain that is lost`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create domain pair as int[]")
+    try await cluster.run(
+      "create function f(anyelement) returns text immutable language plpgsql as 'begin return pg_typeof($1); end'")
+    try await cluster.run("create table t (id int primary key, a int, p pair check (f(p::int[]) <> ''))")
+    try await cluster.run("create view newest as select max(xmin::text::bigint) from t")
+    for statement in [
+      "select a from t where id = 1 and xmin::text::bigint % 10 > 7",
+      "select * from (select xmin::text as v from t) s order by v::bigint", "select * from newest",
+      "select xmin, count(*) from t group by 1", "select xmin::text = txid_current()::text from t",
+      "select array[p], to_json(array[p]) from t", "select array_length(array(select p from t), 2)",
+      "do $$ declare p pair = '{1}'; n int = cardinality(array[p]); begin end $$",
+      "alter table t add check (pg_typeof(p) = 'pair'::regtype)", "create index on t (f(p))",
+      "create table v (p pair, g text generated always as (f(p)) stored)",
+    ] {
+      #expect(await cluster.failure(statement)?.sqlState == .featureNotSupported, "\(statement)")
+    }
   }
 
-  @Test func `Expressions that lose a domain or print stored names warn`() async throws {
+  @Test func `A definition warns if a function loses a domain`() async throws {
     try await expect([
-      "create domain pair as int[]": nil,
-      "create function f(anyelement) returns text immutable language plpgsql as 'begin return pg_typeof($1); end'": nil,
-      "create table t (p pair check (f(p::int[]) <> ''), r regclass[] check (r <> '{}'))": nil,
-      "create table u (p pair check (pg_typeof(p) = 'pair'::regtype))": "base type",
-      "create table v (p pair, g text generated always as (f(p)) stored)": "base type",
-      "create index on t (f(p))": "base type",
-      "alter table t add check (r::text <> '{u}')": "names",
-      "select array[p::int[]] from t": nil,
-      "select array[p] from t": "multidimensional",
+      "create domain code as char(3)": nil,
+      "create function f(anyelement) returns anyelement immutable language plpgsql as 'begin return $1; end'": nil,
+      "create table t (c code check (f(c::text) <> ''), cs code[] check (cardinality(cs) > 0))": nil,
+      "create index on t (f(c))": "base type",
+      "alter table t add check (cs::text <> '{a}')": "base type",
     ])
   }
 

@@ -128,9 +128,8 @@ CREATE DOMAIN pair AS int[];
 SELECT ARRAY['{1,2}'::pair]::text = '{{1,2}}' AS nested;
 --> [nested bool]
 --> f
--- differs: arrays of a domain over an array get another dimension, with a warning
---< [nested bool]
---< t
+-- differs: arrays of a domain over an array would get another dimension, so it is refused
+--< ERROR 0A000: an array of a domain over an array is not supported
 SELECT to_json(ARRAY['{1,2}'::pair]);
 --> [to_json json]
 --> [[1,2]]

@@ -199,4 +199,4 @@ SELECT '-1'::xid8 > '1'::xid8 AS later;
 --> [later bool]
 --> t
 -- differs: no bigint holds that number, so it is refused
---< ERROR 0A000: a negative xid8 is not supported
+--< ERROR 0A000: an xid8 that is negative or above 9223372036854775807 is not supported

@@ -13,7 +13,7 @@ extension ExpressionAnalyzer {
         hint: "Explicitly cast to the desired type, for example ARRAY[]::integer[].")
     }
     let (values, type) = try common(items, "ARRAY", scope, at: location)
-    domains.noteElements(values)
+    domains.noteElements(values, at: location)
     // Nested arrays are the rows of one array: the type is the same.
     guard let arrayType = type.isArray ? type.paddedBase : type.paddedBase.arrayType else {
       throw failure(
@@ -34,7 +34,7 @@ extension ExpressionAnalyzer {
         continue
       }
       let typed = try analyze(item, scope)
-      domains.noteElements([typed])
+      domains.noteElements([typed], at: location)
       // Beside an array, a quoted literal is one too: ARRAY['{NULL}', ARRAY[1]].
       let isArray = typed.type.isArray || isNested && typed.type.oid == SQLType.unknown.oid
       let target = isArray ? type : element

@@ -384,6 +384,7 @@ extension ExpressionAnalyzer {
   func sortKeys(_ items: [SortItem], _ scope: Scope) throws(SQLError) -> [SortKey] {
     var keys: [SortKey] = []
     for item in items { keys.append(try sortKey(item, try typing.resolveUnknown(analyze(item.expression, scope)))) }
+    transactionIDs.note(order: keys)
     return keys
   }
 
@@ -407,7 +408,6 @@ extension ExpressionAnalyzer {
       isDescending = name == ">"
     }
     try checkOrdering(expression.type, at: location(item.expression, item.location))
-    transactionIDs.note(keys: [expression])
     let nullsFirst: Bool
     switch item.nulls {
     case .first: nullsFirst = true

@@ -21,10 +21,11 @@ struct ExpressionAnalyzer: AnalyzerPart {
   private func analyzeOnce(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
     if let stored = expression.storedContent { return try analyzer.analyze(stored: stored, scope) }
-    if analyzer.modes.isEmpty { return try transactionIDs.noting(typing.collated(resolve(expression, scope))) }
-    let effects = ModeEffects(analyzer: analyzer)
-    return try effects.applied(
-      to: transactionIDs.noting(typing.collated(resolve(effects.transformed(expression), scope))))
+    let effects = analyzer.modes.isEmpty ? nil : ModeEffects(analyzer: analyzer)
+    let value = try typing.collated(resolve(effects?.transformed(expression) ?? expression, scope))
+    transactionIDs.note(value)
+    domains.allowArrays(in: expression, value)
+    return try effects?.applied(to: value) ?? value
   }
 
   private func resolve(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
@@ -40,8 +41,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     case .parameter(let number, let location): return try parameter(number, at: location)
     case .cast(let value, let typeName, let location):
       let target = try typing.type(typeName)
-      return try transactionIDs.cast(
-        domains.cast(castExpression(value, target, scope, at: location), to: target), to: typeName)
+      return try domains.cast(castExpression(value, target, scope, at: location), to: target)
     case .binary(let name, let left, let right, let location):
       return try binary(name, left, right, scope, at: location)
     case .quantified(let name, let isAll, let left, let right, let location):

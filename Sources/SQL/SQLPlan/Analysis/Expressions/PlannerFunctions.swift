@@ -47,7 +47,7 @@ package enum PlannerFunctions {
     pg_last_xact_replay_timestamp => timestamptz stable nonstrict NULL
     pg_trigger_depth => int4 volatile pg_trigger_depth
     txid_current_if_assigned => int8 stable pg_assigned_txid
-    pg_current_xact_id => int8 stable pg_txid_current
+    pg_current_xact_id => xid8 stable pg_txid_current
     pg_advisory_lock int8 => void volatile pg_advisory_lock
     pg_advisory_lock int4 int4 => void volatile pg_advisory_lock
     pg_advisory_lock_shared int8 => void volatile pg_advisory_lock_shared

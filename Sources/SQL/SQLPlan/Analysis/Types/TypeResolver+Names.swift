@@ -13,13 +13,13 @@ extension TypeResolver {
       throw failure(
         .undefinedObject, "type \"\(words.joined(separator: "."))\" does not exist", at: name.location)
     }
-    // An unqualified "char" must have been written in quotes: CHAR is pg_catalog.bpchar. Ids of transactions are bigints.
-    guard var type = ["char": .char, "xid8": .int8, TypeName.trimmedCharacters: .bpchar][last] ?? SQLType.named(last),
+    // An unqualified "char" must have been written in quotes: CHAR is pg_catalog.bpchar.
+    guard var type = ["char": .char, TypeName.trimmedCharacters: .bpchar][last] ?? SQLType.named(last),
       !type.isOfExtension
     else {
       throw failure(.undefinedObject, "type \"\(last)\" does not exist", at: name.location)
     }
-
+    type = transactionIDs.available(type)
     if type.isOfLevel15 {
       try requireLevel(FeatureLevel.textSearch, for: "type \(last)", at: name.location)
     }

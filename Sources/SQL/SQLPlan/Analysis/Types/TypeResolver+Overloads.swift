@@ -132,7 +132,7 @@ extension TypeResolver {
         ? converted(argument, to: target) : coerce(argument, to: wanted, .implicit, at: place)
       coerced.append(candidate.signature.takesLargeValues ? value : signed(value))
     }
-    var result = candidate.signature.resultType
+    var result = transactionIDs.available(candidate.signature.resultType)
     if isArrayPolymorphic(result) {
       result = (element ?? coerced.first.map { $0.type.base } ?? .text).arrayType ?? .textArray
     } else if isElementPolymorphic(result) {

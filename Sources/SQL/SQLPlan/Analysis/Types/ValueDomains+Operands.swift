@@ -12,14 +12,20 @@ extension ValueDomains {
       {
         return relabeled(value, value.type.plain)
       }
-      return candidate.signature.resultType.isPolymorphic ? value : withLengths(value)
+      let result = candidate.signature.resultType
+      if result.category == .string || result.category == .userDefined { return withLengths(value) }
+      let isPadded = value.type.hasDomain && value.type.plain.isPadded
+      return isPadded && !result.isPolymorphic ? relabeled(value, value.type.plain) : value
     }
   }
 
   /// An array or record for output. A tablet learns the length of `char(n)` from the type, and a domain's type has none.
   func withLengths(_ value: TypedExpression) -> TypedExpression {
-    guard value.type.definition != nil, !isInTableDefinition else { return value }
-    return value.type.withLengthsOfDomains.map { relabeled(value, $0) } ?? value
+    guard value.type.definition != nil, !isInTableDefinition, let type = value.type.withLengthsOfDomains else {
+      return value
+    }
+    analyzer.dependencies.passesDomain = true
+    return relabeled(value, type)
   }
 
   /// An array of a relation's own rows as an array of its row type, which differs only in domains; nil for other values.
@@ -43,11 +49,16 @@ extension SQLType {
 
   /// The type with `char(n)` for each domain over it; nil if it has none.
   fileprivate var withLengthsOfDomains: SQLType? {
-    if hasDomain { return plain.isPadded ? plain : nil }
-    guard oid == SQLType.record.oid, let form = composite else { return nil }
+    if hasDomain { return plain.isPadded ? plain : plain.hasDomain ? nil : plain.withLengthsOfDomains }
+    guard let form = composite, let entry else { return elementType?.withLengthsOfDomains?.arrayType }
     let types = form.attributes.map(\.type.withLengthsOfDomains)
     guard types.contains(where: { $0 != nil }) else { return nil }
-    return .record(
-      of: zip(form.attributes, types).map { .init(name: $0.name, type: $1 ?? $0.type) }, relationOID: form.relationOID)
+    let attributes = zip(form.attributes, types).map { CompositeForm.Attribute(name: $0.name, type: $1 ?? $0.type) }
+    guard oid != SQLType.record.oid else { return .record(of: attributes, relationOID: form.relationOID) }
+    // The casts that users have defined go by the oid.
+    return UserType(
+      oid: oid, arrayOID: entry.arrayOID, name: entry.name, displayName: entry.displayName, category: .composite,
+      form: CompositeForm(attributes: attributes)
+    ).type
   }
 }

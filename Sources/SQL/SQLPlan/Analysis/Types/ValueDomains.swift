@@ -182,11 +182,23 @@ struct ValueDomains: AnalyzerPart {
   }
 
   /// PostgreSQL makes each of these values one element of an array, where Kunlog adds a dimension.
-  func noteElements(_ values: [TypedExpression]) {
+  func noteElements(_ values: [TypedExpression], at location: SourceLocation) {
     guard values.first?.type.isArray == true, request(for: values), let domain = common(values),
       domain != domain.withoutDomain
     else { return }
-    analyzer.dependencies.note(.arrayOfDomainArrays)
+    analyzer.dependencies.arraysOfDomainArrays.insert(location)
+  }
+
+  /// Forgets such arrays among the operands if the operation cannot tell a dimension from an element.
+  func allowArrays(in written: Expression, _ value: TypedExpression) {
+    guard !analyzer.dependencies.arraysOfDomainArrays.isEmpty, case .call(let call) = value, !call.isRoutine,
+      [.json, .jsonb].contains(call.type) && !call.isCast || ["=", "<>"].contains(call.signature.name)
+        || ["array_length", "array_upper"].contains(call.signature.name) && call.arguments.last?.literal == .integer(1)
+    else { return }
+    for case .array(_, let location) in written.operands { analyzer.dependencies.arraysOfDomainArrays.remove(location) }
+    for case .subquery(let query) in written.operands {
+      analyzer.dependencies.arraysOfDomainArrays.remove(query.location)
+    }
   }
 
   private func needsMark(_ type: SQLType) -> Bool {
@@ -231,10 +243,9 @@ struct ValueDomains: AnalyzerPart {
   /// The oid that `pg_typeof` returns; nil if it is that of the value's own type.
   func shownOID(of value: TypedExpression, at location: SourceLocation) throws(SQLError) -> UInt32? {
     if request(for: [value]), case let declared = type(of: value), declared.hasDomain {
-      analyzer.dependencies.passesDomain = true
+      analyzer.dependencies.showsDomain = true
       return declared.oid
     }
-    transactionIDs.noteType(of: value)
     var hasNoOID = value.type.elementType?.composite?.relationOID != nil
     if case .column(let relation, _, _)? = value.wholeRowFields?.first,
       case .virtual(let source) = analyzer.rangeTable[relation].source
