@@ -131,7 +131,7 @@ struct MySQLProgramCommands {
   private var literalCollation: MySQLCollation? {
     guard session.image.featureLevel >= FeatureLevel.extendedPrograms,
       let collation = try? MySQLCollation.named(backend.variables.text("collation_connection")),
-      collation.order != MySQLCollation.standard.order
+      collation.order != MySQLCollation.standard.order || session.image.featureLevel >= FeatureLevel.characterSets
     else { return nil }
     return collation
   }

@@ -326,7 +326,7 @@ extension MySQLBackend {
     guard !isLatin1 || Repertoire.latin1.replacingMissing(in: text) == nil else { return .text(text) }
     var result: MySQLValue = isLatin1 ? .latin1(text) : .text(text)
     if session.image.featureLevel >= FeatureLevel.castCollations {
-      result.type = value.type.narrowCollation == nil ? result.type.with(collation: value.type.folding) : value.type
+      result.type = result.type.with(collation: value.type.folding)
     }
     return result
   }
@@ -338,7 +338,7 @@ extension MySQLBackend {
       if case .constant(.string(let text), _) = expression {
         let number = session.state.mysqlSettings.collation
         let collation = number.flatMap { number in MySQLCollation.all.first { $0.number == number } } ?? .standard
-        return kept(MySQLValue(.text(text), collation.narrowType ?? .text.with(collation: collation.order)))
+        return kept(MySQLValue(.text(text), .text.with(collation: collation.order.with(width: collation.width))))
       }
       if case .constant(.integer(let number), _) = expression { return .integer(number) }
       return nil

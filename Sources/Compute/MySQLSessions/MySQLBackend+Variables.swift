@@ -135,7 +135,8 @@ extension MySQLBackend {
     switch a[0].textValue {
     case "_assign":
       let modifier = Int32(clamping: a[4].integerValue ?? -1)
-      let order = a.dropFirst(5).first?.integerValue.map { TextCollation(oid: UInt16(clamping: $0)) }
+      let width = UInt8(clamping: a.dropFirst(6).first?.integerValue ?? 0)
+      let order = a.dropFirst(5).first?.integerValue.map { TextCollation(oid: UInt16(clamping: $0)).with(width: width) }
       variables.values[name] = kept(MySQLValue(a[2], type(3).with(modifier: modifier).with(collation: order)))
       return a[2]
     case "_variable": return try (variables.value(name) ?? .null).converted(to: type(2), session.conversionContext)

@@ -15,11 +15,15 @@ struct MySQLFields {
 
   mutating func of(_ columns: [ResultColumn], _ backend: MySQLBackend) -> [Field] {
     let (index, collation) = (backend.session.services.metadata.catalogIndex, backend.variables.resultCollation)
-    if let last, last.index == index, last.collation == collation.number, last.columns == columns { return last.fields }
+    let keepsLatin1 = !backend.variables.convertsResults && backend.session.image.hasLatin1Bytes
+    // Under NULL, drivers decode by the field's collation. A computed text stays in UTF-8 there, because it can exceed latin1.
+    let isBinary = keepsLatin1 && !backend.variables.text("character_set_results").isEmpty
+    let number = isBinary ? MySQLCollation.binary.number : keepsLatin1 ? 0 : collation.number
+    if let last, last.index == index, last.collation == number, last.columns == columns { return last.fields }
     let image = backend.session.image
     let fields = columns.map { column in
       guard let (seen, place) = column.origin(in: image) else {
-        return Field(column, declared: column.declaredType, collation: collation)
+        return Field(column, declared: column.declaredType, collation: collation, keepsLatin1: isBinary)
       }
       let definition = seen.table.columns[place]
       var origin = Field.Origin()
@@ -29,9 +33,9 @@ struct MySQLFields {
       (origin.isNotNull, origin.isAutoIncrement, origin.key) = (
         definition.isNotNull, definition.sequenceID != nil, seen.keyKind(place)
       )
-      return Field(column, declared: seen.type(place), origin: origin, collation: collation)
+      return Field(column, declared: seen.type(place), origin: origin, collation: collation, keepsLatin1: keepsLatin1)
     }
-    last = (columns, index, collation.number, fields)
+    last = (columns, index, number, fields)
     return fields
   }
 }

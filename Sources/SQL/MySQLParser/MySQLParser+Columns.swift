@@ -149,9 +149,9 @@ extension MySQLParser {
     var clause = CollationClause()
     var type = try type(isOfColumn: isOfColumn, &clause)
     type.collation = clause.lastNamed
-    // In a cast or JSON_TABLE, BINARY keeps the character set if its `_bin` has the order of `utf8mb4_bin`.
+    // In a cast or JSON_TABLE, BINARY keeps the character set.
     if !isOfColumn, clause.choices.contains(.binary), let named = clause.characterSets.first ?? nil,
-      let bin = try? MySQLCollation.named(named.characterSet + "_bin"), bin.narrowType != nil
+      let bin = try? MySQLCollation.named(named.characterSet + "_bin")
     {
       type.collation = bin
     }

@@ -210,11 +210,11 @@ extension MySQLParser {
 
   /// nil if a client's text is the same in `character_set_connection`.
   private func converted(_ text: String) -> Expression? {
-    guard let session, text.utf8.contains(where: { $0 >= 0x80 }),
-      case let names = ["connection", "client"].map({ session("@@character_set_" + $0)?.text() }),
-      !names.contains("binary"),
-      case let repertoire = Repertoire(characterSet: names[0]), repertoire != Repertoire(characterSet: names[1])
-    else { return nil }
+    guard let session, text.utf8.contains(where: { $0 >= 0x80 }) else { return nil }
+    let names = ["connection", "client"].map { session("@@character_set_" + $0)?.text() }
+    if names.contains("binary") { return names[0] == names[1] ? introduced(.string(text), in: .binary) : nil }
+    let repertoire = Repertoire(characterSet: names[0])
+    guard repertoire != Repertoire(characterSet: names[1]) else { return nil }
     let text = repertoire.replacingMissing(in: text) ?? text
     return repertoire == .latin1 ? Expression(.latin1(text)) : .string(text)
   }
@@ -222,7 +222,7 @@ extension MySQLParser {
   /// A string that names its character set, as in `_utf8mb4'a'`, has the default collation of that.
   private func introduced(_ text: Expression, in collation: MySQLCollation) -> Expression {
     session == nil && programScope == nil && !isInView
-      ? text : .call("_introduced", text, .integer(Int(collation.order.oid)))
+      ? text : .call("_introduced", text, .string(collation.name))
   }
 
   /// `{d '2020-01-02'}`, `{t …}` and `{ts …}` are literals. Any other word, as in `{fn ucase(s)}`, is ignored.
@@ -261,13 +261,13 @@ extension MySQLParser {
       guard isString(next) else { break }
       let text = try string()
       let sent = mode.contains(.latin1Client) ? String(validating: MySQLLatin1.bytes(text), as: UTF8.self) : nil
-      return introduced(.string(sent ?? text), in: .standard)
+      return introduced(.string(sent ?? text), in: try .of(characterSet: "utf8mb3"))
     case "_utf8", "_utf8mb3", "_utf8mb4", "_latin1", "_ascii":
       guard isString(next) else { break }
       place -= 1
       let text = try string()
-      guard word == "_latin1" else { return introduced(.string(text), in: .standard) }
-      return introduced(session == nil ? .string(text) : Expression(.latin1(text)), in: try .of(characterSet: "latin1"))
+      let value = word == "_latin1" && session != nil ? Expression(.latin1(text)) : .string(text)
+      return introduced(value, in: try .of(characterSet: String(word.dropFirst())))
     default: break
     }
     place -= 1
@@ -343,7 +343,8 @@ extension MySQLParser {
     }
     guard !name.hasPrefix("@@") else { return value }
     if programScope == nil, let type = session?(name)?.type, let order = type.collation {
-      value = .call("_with_collation", value, .integer(Int(order.oid)), .integer(Int(type.modifier)))
+      value = .call(
+        "_with_collation", value, .integer(Int(order.oid)), .integer(Int(type.modifier)), .integer(Int(order.width)))
     }
     guard assignedVariables.contains(name) else {
       // An unset variable stays NULL for the whole statement.

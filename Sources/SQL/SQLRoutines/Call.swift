@@ -230,7 +230,9 @@ final class Call {
     if routine.program.mysql != nil {
       (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table)
       scope.collation =
-        routine.definition == nil ? interpreter.planner.session.mysql.collation : routine.definition?.collation?.number
+        routine.definition == nil
+        ? interpreter.planner.session.mysql.collation ?? MySQLCollation.standard.number
+        : routine.definition?.collation?.number
     }
     if routine.program.isExtended { addResolvedTypes(to: &scope) }
     return scope

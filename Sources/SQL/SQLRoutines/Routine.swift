@@ -140,6 +140,7 @@ final class ExpressionPlan {
     guard target?.isSame(as: self.target ?? .void) ?? (self.target == nil),
       used.allSatisfy({
         values[$0.slot].type.isSame(as: $0.type) && values[$0.slot].type.collation == $0.type.collation
+          && values[$0.slot].type.collation?.width == $0.type.collation?.width
       })
     else { return false }
     guard generation != interpreter.generation else { return true }

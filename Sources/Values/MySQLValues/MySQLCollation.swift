@@ -36,15 +36,8 @@ package struct MySQLCollation: Sendable, Hashable {
   package var bytesPerCharacter: Int { characterSet == "utf8mb4" ? 4 : characterSet == "utf8mb3" ? 3 : 1 }
   package var order: TextCollation { Self.orders[number] ?? (Self.unpadded.contains(number) ? .binary : .padded) }
 
-  /// `ascii_bin` and `utf8mb3_bin` have the order of `utf8mb4_bin`. In casts and user variables, this type tells them apart.
-  package var narrowType: SQLType? {
-    Self.narrow.first { $0.value == self }.map { .text.with(modifier: $0.key).with(collation: .padded) }
-  }
-
-  /// By the modifier of their type. 1 is that of `latin1Literal`.
-  fileprivate static let narrow: [Int32: MySQLCollation] = [
-    2: .init(name: "ascii_bin", number: 65), 3: .init(name: "utf8mb3_bin", number: 83),
-  ]
+  /// The rank of its character set: `ascii` 1, `latin1` 2, `utf8mb3` 3, `utf8mb4` 4. Each contains the narrower ones.
+  package var width: UInt8 { characterSet == "latin1" ? 2 : UInt8(bytesPerCharacter) }
 
   /// The binary collations in which trailing blanks count (NO PAD).
   private static let unpadded = all.filter { $0 == binary || $0.name.contains("_0900_") || $0.name.contains("_nopad_") }
@@ -71,12 +64,5 @@ package struct MySQLCollation: Sendable, Hashable {
       throw SQLError(mysql: 1115, "Unknown character set: '\(name)'. SHOW CHARACTER SET lists the known ones")
     }
     return found
-  }
-}
-
-extension SQLType {
-  /// The collation whose `narrowType` this is.
-  package var narrowCollation: MySQLCollation? {
-    collation == .padded && oid == SQLType.text.oid ? MySQLCollation.narrow[modifier] : nil
   }
 }

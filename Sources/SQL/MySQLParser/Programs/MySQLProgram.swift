@@ -49,7 +49,7 @@ package struct MySQLProgram: Sendable, Hashable {
   package var mode: MySQLMode = []
   /// `sql_mode`.
   package var modeText = ""
-  /// `collation_connection`, if it compares literals otherwise than the default.
+  /// `collation_connection`. Before `FeatureLevel.characterSets`, it is nil if it has the order of the default.
   package var collation: MySQLCollation?
 
   // What ALTER does not name is nil there.

@@ -83,9 +83,16 @@ struct Literals: AnalyzerPart {
     }
   }
 
-  private func isInConnectionCharacterSet(_ text: TypedExpression) -> Bool {
-    if case .call(let call) = text, !call.isRoutine, Self.encoders.contains(call.signature.name) { return true }
-    return text.type.collation ?? .binary == .binary && isCoercible(text)
+  func isInConnectionCharacterSet(_ text: TypedExpression) -> Bool {
+    switch text {
+    case .call(let call) where call.isRoutine || call.declared?.collation != nil: return false
+    case .call(let call) where call.givesImplicitCollation: return false
+    case .call(let call) where Self.encoders.contains(call.signature.name): return true
+    case _ where isCoercible(text): return text.type.collation ?? .binary == .binary
+    case .call, .coalesce, .caseWhen:
+      return text.children.allSatisfy { $0.kind == .text ? isInConnectionCharacterSet($0) : isCoercible($0) }
+    default: return false
+    }
   }
 
   /// Their results do not take the character set of their arguments.

@@ -13,7 +13,12 @@ struct MixedCollations: AnalyzerPart {
   /// Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
   func collation(_ values: [TypedExpression], isCompared: Bool) throws(SQLError) -> TextCollation? {
     let texts = values.filter { $0.kind == .text }
-    let strong = widest(strongest(withoutNarrower(texts)))
+    let strong = strongest(characterSets.withoutNarrower(texts))
+    if isCompared, texts.count > 1, strong.allSatisfy({ $0.hasImplicitCollation && !$0.hasExplicitCollation }),
+      analyzer.mysqlSettings.collation == 0
+    {
+      throw SQLError(mysql: 1273, "This comparison needs collation_connection. Set it to one that SHOW COLLATION lists")
+    }
     let found =
       try strong.isEmpty ? literals.collations(of: texts, isCompared: isCompared) : typing.collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
@@ -50,62 +55,7 @@ struct MixedCollations: AnalyzerPart {
     let winners = texts.filter { text in
       text.hasImplicitCollation && strong.allSatisfy { !$0.hasExplicitCollation && text.type.outranks($0.type) }
     }
-    for text in texts where winners.isEmpty && text.hasImplicitCollation { warnIfWider(text, than: strong) }
     return winners.isEmpty ? strong : winners
-  }
-
-  /// A cast or variable in `ascii_bin` or `utf8mb3_bin` loses its collation beside a text of a wider character set.
-  private func withoutNarrower(_ texts: [TypedExpression]) -> [TypedExpression] {
-    guard texts.contains(where: { $0.type.collation == .padded && $0.hasImplicitCollation }) else { return texts }
-    let others = texts.filter { $0.type.isFolded && $0.type.collation != .padded && !literals.isCoercible($0) }
-    // latin1 lies between `ascii` and `utf8mb3`.
-    let widths = others.map {
-      $0.type.folding?.isLatin1 == true
-        ? 2 : width(of: $0) ?? CharacterSetCalls(analyzer: analyzer).connection.bytesPerCharacter
-    }
-    return texts.filter { text in
-      guard text.hasImplicitCollation, !text.hasExplicitCollation, let own = binCollation(of: [text]) else {
-        return true
-      }
-      return widths.allSatisfy { $0 <= own.bytesPerCharacter }
-    }
-  }
-
-  /// The widest of the `_bin` collations that these texts take from columns, casts and variables. All have the order `padded`.
-  private func binCollation(of texts: some Sequence<TypedExpression>) -> MySQLCollation? {
-    texts.compactMap { text -> MySQLCollation? in
-      guard text.type.collation == .padded else { return nil }
-      if let known = text.type.narrowCollation ?? typing.declaredType(of: text)?.collation { return known }
-      switch text {
-      case .call(let call) where call.givesImplicitCollation || call.givesJSONText:
-        return call.arguments.first?.type.narrowCollation ?? .byCodePoint
-      case .column, .subquery:
-        return literals.source(of: text).flatMap { binCollation(of: $0.query.values(ofColumn: $0.index)) }
-      default: return text.isVariableText ? .byCodePoint : binCollation(of: text.children)
-      }
-    }.max { $0.bytesPerCharacter < $1.bytesPerCharacter }
-  }
-
-  /// The type that a user variable takes from a text in `ascii_bin` or `utf8mb3_bin`; nil for other values.
-  func narrowType(of value: TypedExpression) -> MySQLType? {
-    guard value.kind == .text, value.type.collation ?? literals.collation == .padded, isRevised else { return nil }
-    let collation = binCollation(of: [value]) ?? CharacterSetCalls(analyzer: analyzer).connection
-    guard collation.bytesPerCharacter < 4 else { return nil }
-    return (try? .named(collation.characterSet + "_bin")).map { (bin: MySQLCollation) in
-      MySQLType(.longtext).completed(bin)
-    }
-  }
-
-  /// Except with `_bin`, the type of a cast or variable does not tell `utf8mb4` from narrower character sets. Most have that of the connection.
-  private func warnIfWider(_ text: TypedExpression, than columns: [TypedExpression]) {
-    guard let own = text.type.folding, !own.isLatin1, let column = columns.first,
-      column.type.folding?.former != own.former,
-      let width = width(of: column), width < CharacterSetCalls(analyzer: analyzer).connection.bytesPerCharacter
-    else { return }
-    let warning = SQLError(
-      mysql: 1267,
-      "A column keeps its collation beside a cast or variable of a wider character set. Choose one with COLLATE")
-    if !analyzer.warnings.contains(warning) { analyzer.warnings.append(warning) }
   }
 
   /// For `column = value` in the value's `_bin`: the same in the column's collation, which its index can find.
@@ -120,23 +70,6 @@ struct MixedCollations: AnalyzerPart {
       ["pg_catalog", "="], column, .collate(typing.converted(value, to: .text), order), at: -1)
   }
 
-  /// A column of `ascii` or `utf8mb3` is converted to the wider character set of another, and loses its collation.
-  private func widest(_ texts: [TypedExpression]) -> [TypedExpression] {
-    guard texts.contains(where: { $0.type.folding?.former != texts[0].type.folding?.former }), isRevised else {
-      return texts
-    }
-    let widths = texts.map { width(of: $0) }
-    guard !widths.contains(nil), let widest = widths.compactMap(\.self).max() else { return texts }
-    return zip(texts, widths).filter { $1 == widest }.map(\.0)
-  }
-
-  /// The bytes of a character in the widest of the columns that give the text its collation; nil if that is not known.
-  private func width(of text: TypedExpression) -> Int? {
-    guard text.type.isFolded, !text.hasExplicitCollation, !text.hasImplicitCollation else { return nil }
-    guard case .column = text else { return text.children.compactMap(width).max() }
-    return typing.declaredType(of: text)?.collation?.bytesPerCharacter
-  }
-
   /// Whether a text gets a collation other than the default from a program's variable or a stored function.
   private func hasDeclaredCollation(_ value: TypedExpression) -> Bool {
     guard let order = value.type.collation, order.former != .folded else { return false }
@@ -146,12 +79,14 @@ struct MixedCollations: AnalyzerPart {
   }
 
   /// The text with a collation that counts like a column's.
-  func implicit(_ text: TypedExpression, _ order: TextCollation?, in collation: MySQLCollation? = nil)
+  ///
+  /// - Parameter sources: the texts that give it its character set, if `order` does not.
+  func implicit(_ text: TypedExpression, _ order: TextCollation?, from sources: [TypedExpression] = [])
     -> TypedExpression
   {
-    guard let order else { return text }
-    let marked = collation?.narrowType.map { typing.retyped(text, $0) } ?? text
-    return typing.call(InlinedCollations.boundary, [marked], text.type.with(collation: order), .inline("$1"))
+    guard var order else { return text }
+    if !sources.isEmpty { order = order.with(width: characterSets.width(of: sources)) }
+    return typing.call(InlinedCollations.boundary, [text], text.type.with(collation: order), .inline("$1"))
   }
 
   /// The arguments that can give a function its collation. One that reads bytes, such as MD5, does not pass `_bin` on.
@@ -162,7 +97,7 @@ struct MixedCollations: AnalyzerPart {
   /// The result of a function. It keeps the rank of its arguments' collation, also if it has become a constant.
   func result(_ text: TypedExpression, of arguments: some Sequence<TypedExpression>) -> TypedExpression {
     text.type.collation != nil && arguments.contains(where: \.hasImplicitCollation) && !text.hasExplicitCollation
-      && isRevised ? implicit(text, text.type.collation, in: binCollation(of: arguments)) : text
+      && isRevised ? implicit(text, text.type.collation, from: Array(arguments)) : text
   }
 
   /// The type of a cast, with `collation_connection` unless it names a character set.
@@ -175,55 +110,48 @@ struct MixedCollations: AnalyzerPart {
   /// The calls that give a text its collation; nil for others.
   func call(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
     switch (name, a.count) {
-    case ("_with_collation", 3), ("_introduced", 2):
-      guard isRevised, let text = a[0].literal, let oid = a[1].literal?.integerValue else { return a[0] }
-      let order = TextCollation(oid: UInt16(clamping: oid))
-      guard name == "_introduced" else {
-        let modifier = Int32(clamping: a[2].literal?.integerValue ?? -1)
-        return .constant(text, (modifier < 0 ? SQLType.unknown : .text.with(modifier: modifier)).with(collation: order))
-      }
-      return order == literals.collation || a[0].type == .latin1Literal
-        ? a[0] : .constant(text, .text.with(collation: order))
+    case ("_with_collation", 4):
+      guard isRevised, let text = a[0].literal else { return a[0] }
+      let numbers = a.dropFirst().map { $0.literal?.integerValue ?? 0 }
+      let order = TextCollation(oid: UInt16(clamping: numbers[0])).with(width: UInt8(clamping: numbers[2]))
+      return .constant(text, (numbers[1] < 0 ? SQLType.unknown : .latin1Literal).with(collation: order))
+    case ("_introduced", 2):
+      guard isRevised, let text = a[0].literal, let name = a[1].literal?.textValue else { return a[0] }
+      let collation = try MySQLCollation.named(name)
+      analyzer.literalSets.note(text, in: collation)
+      return collation == .binary || collation.order == literals.collation || a[0].type == .latin1Literal
+        ? a[0] : .constant(text, .text.with(collation: collation.order))
     case ("json_unquote", 1) where isRevised, ("json_quote", 1) where isRevised && !a[0].kind.isNumber:
       return try typing.mysqlFunction(name, a, as: .text.with(collation: .padded))
     case ("_cast", 2) where isRevised:
       guard let type = a[1].literal?.textValue.flatMap(MySQLType.init(encoded:)).map(target),
-        let collation = type.collation
+        let collation = type.collation, type.cast != nil
       else { return nil }
-      guard type.cast != nil else {
-        // The parser's cast under COLLATE. Only an assignment needs its character set.
-        guard mysql?.contains(.assigns) == true, a[0].relations.isEmpty, let narrow = collation.narrowType else {
-          return nil
-        }
-        return typing.retyped(try typing.mysqlCast(a[0], to: type), narrow)
-      }
       if collation == .binary {
         return try typing.mysqlCast(a[0], to: MySQLType(type.length == nil ? .longblob : .binary, length: type.length))
       }
       let characterSet = collation.isDefault ? nil : try MySQLCollation.of(characterSet: collation.characterSet)
-      let value = try CharacterSetCalls(analyzer: analyzer).recoded(a[0], to: characterSet)
-      return implicit(try typing.mysqlCast(value, to: type), collation.order, in: collation)
+      let value = try CharacterSetCalls(analyzer: analyzer).recoded(
+        characterSets.read(a[0], as: type.stored), to: characterSet)
+      let width = type.cast == .toConnection ? characterSets.connectionWidth : collation.width
+      return implicit(try typing.mysqlCast(value, to: type), collation.order.with(width: width))
     default: return nil
     }
   }
 
-  /// A text that the session supplies. It is no literal, so it keeps its character set.
+  /// A text that the session supplies. It is no literal, so it keeps its character set: `utf8mb3`, except for a user variable.
   func sessionValue(_ value: TypedExpression, isVariable: Bool) -> TypedExpression {
     guard value.kind == .text, isRevised else { return value }
     if case .parameter = value, isVariable { return implicit(value, value.type.collation) }
+    if !isVariable, mysql?.contains(.assigns) == true, let text = value.literal {
+      analyzer.literalSets.widths[text] = 3
+    }
     guard value.type == .unknown, value.type.collation == nil, !value.isNullLiteral,
       literals.collation.isLatin1 || literals.areBytes && !isVariable
     else {
       return value
     }
     return typing.retyped(value, .text.with(collation: .general))
-  }
-
-  /// Beside a value that is no text, a variable of a `narrowType` takes that value's type, as other variables do.
-  func withUntypedVariables(_ values: [TypedExpression]) -> [TypedExpression] {
-    guard values.contains(where: { $0.type.narrowCollation != nil }), values.contains(where: { $0.kind != .text })
-    else { return values }
-    return values.map { $0.isVariableText && $0.type != .latin1Literal ? typing.retyped($0, .unknown) : $0 }
   }
 
   /// A text that is compared in this type, without a collation of its own that the comparison must ignore.
@@ -242,7 +170,7 @@ extension TypedExpression {
   /// Whether it is the text of a user variable. Like a literal, that takes the type of what it meets.
   var isVariableText: Bool {
     guard case .constant(_, let type) = self, type.collation != nil else { return false }
-    return type == .unknown || type == .latin1Literal || type.narrowCollation != nil
+    return type == .unknown || type == .latin1Literal
   }
 
   fileprivate var isFromJSONColumn: Bool { type == .json && contains { $0.type == .json && $0.isColumn } }

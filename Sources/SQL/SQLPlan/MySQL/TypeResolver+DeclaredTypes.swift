@@ -49,8 +49,8 @@ extension TypeResolver {
   /// The type that an assignment takes into account: all of a column's or variable's, but only the sign of a computed value.
   func assignedType(of value: TypedExpression) -> MySQLType? {
     switch value {
-    case .column, .parameter: declaredType(of: value)
-    default: isUnsigned(value) ? .unsigned : mixed.narrowType(of: value)
+    case .column, .parameter: declaredType(of: value) ?? characterSets.assignedType(of: value)
+    default: isUnsigned(value) ? .unsigned : characterSets.assignedType(of: value)
     }
   }
 

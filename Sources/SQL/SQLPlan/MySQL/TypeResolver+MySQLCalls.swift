@@ -65,7 +65,10 @@ extension TypeResolver {
     let changesCase = ["lower", "lcase", "upper", "ucase"].contains(name)
     let arguments = try zip(letters, arguments).map { letter, value throws(SQLError) in
       guard letter != "b", isBit(value) else { return value }
-      if letter == "j", !analyzer.warnings.contains(.bitInJSON) { analyzer.warnings.append(.bitInJSON) }
+      // As in MySQL. MariaDB writes the bytes, which is not valid JSON.
+      if letter == "j", characterSets.areRevised {
+        return try mysqlFunction("concat", [.text("base64:type16:"), mysqlFunction("to_base64", [value])])
+      }
       return try letter == "s" || changesCase && !analyzer.isInOlderExpression
         ? converted(value, to: .bytea) : retyped(value, value.type)
     }
@@ -229,23 +232,24 @@ extension TypeResolver {
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))
     case ("_assign", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: true)
-      let value =
-        try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
-      let order = try value.kind == .text && mixed.isRevised ? mysqlCollation([a[1]]) : nil
-      let narrow = mixed.narrowType(of: a[1])?.collation?.narrowType
-      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = narrow ?? value.type.base.with(collation: order) }
-      let type = value.type == .int8 && isUnsigned(value) ? .unsignedBigint : narrow ?? latin1.marked(value).type
-      return sessionCall(name, [a[0], value] + type.literals + [.integer(Int(order?.oid ?? 0))], value.type)
+      let isBinary = a[1].kind == .bytes || characterSets.isSentAsBytes(a[1])
+      let value = try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: isBinary ? .bytea : .text)
+      let width = characterSets.assignedWidth(of: a[1])
+      let order = try value.kind == .text && mixed.isRevised ? mysqlCollation([a[1]])?.with(width: width) : nil
+      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base.with(collation: order) }
+      let type = value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type
+      return sessionCall(
+        name, [a[0], value] + type.literals + [.integer(Int(order?.oid ?? 0)), .integer(Int(width))], value.type)
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type =
-        analyzer.variableTypes[a[0]] ?? a[1].type.narrowCollation?.narrowType
+        analyzer.variableTypes[a[0]]
         ?? (a[1].type == .unknown
           ? .text : isUnsigned(a[1]) && a[1].kind == .integer ? .unsignedBigint : a[1].type.wide)
       // The default collation would also apply beside a column of PostgreSQL's dialect.
       let order = type.collation ?? (type == .text && mixed.isRevised ? a[1].type.collation : nil)
-      return userVariable(
-        sessionCall(name, [a[0]] + type.literals, type.with(collation: order == .general ? nil : order)))
+      let arguments = [a[0]] + type.literals + [.integer(Int(order?.width ?? 0))]
+      return userVariable(sessionCall(name, arguments, type.with(collation: order == .general ? nil : order)))
     case ("last_insert_id", 1): return sessionCall(name, [try converted(a[0], to: .int8)], .int8)
     case ("get_lock", 2), ("release_lock", 1), ("is_free_lock", 1), ("is_used_lock", 1), ("release_all_locks", 0):
       return sessionCall(name, try a.map { value throws(SQLError) in try converted(value, to: .text) }, .int8)
@@ -264,7 +268,8 @@ extension TypeResolver {
   /// For `column LIKE 'abc%'`, the range that an index can find.
   private func prefixRange(_ a: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
     guard case .column = a[0], a[0].kind == .text || a[0].kind == .bytes,
-      a[1].type == .unknown || a[1].type == .text && a[0].kind == .text && mixed.isRevised,
+      a[1].type == .unknown
+        || a[1].type == .text && mixed.isRevised && (a[0].kind == .text || !a[1].type.hasLatin1Bytes),
       let pattern = a[1].literal?.textValue, let escape = a.count > 2 ? a[2].literal?.textValue : "\\"
     else { return [] }
     if a[1].type.collation != nil, a[0].kind == .text, try mysqlCollation(a, isCompared: true) != a[0].type.collation {
@@ -272,9 +277,10 @@ extension TypeResolver {
     }
     let literal = LikePattern.literalPrefix(of: try LikePattern.replacingEscape(pattern, escape))
     guard let (prefix, end) = (a[0].type.collation ?? .binary).range(beginningWith: literal) else { return [] }
+    let type = a[0].kind == .bytes && a[1].type == .text ? a[1].type : .unknown
     return [
-      try mysqlOperator(">=", a[0], .constant(.text(prefix), .unknown)),
-      try mysqlOperator("<", a[0], .constant(.text(end), .unknown)),
+      try mysqlOperator(">=", a[0], .constant(.text(prefix), type)),
+      try mysqlOperator("<", a[0], .constant(.text(end), type)),
     ]
   }
 
@@ -311,11 +317,4 @@ extension TypeResolver {
       return result.kind.isNumber && declaredType(of: result) != nil ? retyped(result, result.type) : result
     }
   }
-}
-
-extension SQLError {
-  /// MariaDB writes the bytes, which is not valid JSON, and MySQL writes them in Base64.
-  fileprivate static let bitInJSON = SQLError(
-    mysql: 1105,
-    "A bit value becomes a number in JSON, unlike in MySQL and MariaDB. Add 0 to it to get a number everywhere")
 }

@@ -54,7 +54,8 @@ extension TypeResolver {
   func convertedBranch(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
     if type == .finestDecimal, value.type == type { return shown(unrounded(value), as: type) }
     let result = try converted(
-      type.isUUID && analyzer.hasMySQLOrders ? uuids.converted(value, to: type) : value, to: type)
+      type.isUUID && analyzer.hasMySQLOrders ? uuids.converted(value, to: type) : characterSets.read(value, as: type),
+      to: type)
     guard result.type != value.type, value.kind.isNumber else { return result }
     return declaring(result, as: commonDeclaredType([value], type))
   }
@@ -183,8 +184,7 @@ extension TypeResolver {
 
   /// The values in a type in which they can be compared. Literals give way to columns.
   func comparable(_ written: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
-    let plain = MixedComparisons(analyzer: analyzer).withPlainLiterals(written)
-    let operands = mixed.withUntypedVariables(plain)
+    let operands = try characterSets.besideLatin1(MixedComparisons(analyzer: analyzer).withPlainLiterals(written))
     let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(operands)))
     let type = try comparisonType(values)
     if MySQLValue.Kind(type).isTemporal { return try dateConversions.comparable(values, as: type, by: symbol) }
@@ -256,7 +256,7 @@ extension TypeResolver {
       guard [.hexadecimalLiteral, .hexadecimalString, .binaryLiteral].contains(value.type),
         let literal = value.literal?.blobValue
       else { return true }
-      return String(validating: literal, as: UTF8.self) == nil
+      return String(validating: literal, as: UTF8.self) == nil && !characterSets.takeAnyBytes(values)
     }
   }
 
@@ -311,6 +311,7 @@ extension TypeResolver {
     // A generated column keeps its results, whichever dialect writes the row.
     let isRevised = analyzer.hasRevisedColumns && mysql != nil && analyzer.clause != .generation
     if isRevised {
+      source = try characterSets.read(source, as: stored)
       source = try stored == .bytea ? latin1.marked(source) : latin1.text(source, as: stored) ?? source
     }
     source = withHiddenDigits(source) ?? source

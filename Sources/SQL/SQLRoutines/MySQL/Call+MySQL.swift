@@ -164,9 +164,10 @@ extension Call {
       if !mysql.isTopLevel, names[place] == "row_count()" { value = .integer(rowCount) }
       if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
       if names[place] == "@@sql_mode", let modeText { value = .text(modeText) }
-      let isText = MySQLValue.Kind(value.type) == .text && value.type.narrowCollation == nil
+      let isText = MySQLValue.Kind(value.type) == .text
       let type = isText ? SQLType.text.with(collation: value.type.collation ?? .general) : value.type
-      if variables[sql.sessionSlots[place]].type.collation != type.collation { forgetPlans() }
+      let former = variables[sql.sessionSlots[place]].type.collation
+      if former != type.collation || former?.width != type.collation?.width { forgetPlans() }
       set(sql.sessionSlots[place], Value(value.value, type))
     }
   }

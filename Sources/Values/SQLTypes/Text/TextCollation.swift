@@ -4,8 +4,19 @@
 package struct TextCollation: Sendable, Hashable {
   /// The oid in `pg_collation`. The metadata log stores it.
   package let oid: UInt16
+  /// In MySQL's casts and user variables: `MySQLCollation.width`, or 0 if that is unknown. It is neither stored nor compared.
+  package private(set) var width: UInt8 = 0
 
   package init(oid: UInt16) { self.oid = oid }
+
+  package func with(width: UInt8) -> TextCollation {
+    var collation = self
+    collation.width = width
+    return collation
+  }
+
+  package static func == (left: TextCollation, right: TextCollation) -> Bool { left.oid == right.oid }
+  package func hash(into hasher: inout Hasher) { hasher.combine(oid) }
 
   /// The database's.
   package static let standard = TextCollation(oid: 100)

@@ -10,26 +10,22 @@ SELECT x'41' + 0 AS a;
 --> [a double]
 --> 0
 -- differs: MySQL reads another number, so it is refused
---< ERROR 1235 42000: a string such as x'41' as a number is not supported
+--< ERROR 1235 42000: a string such as x'41' as a number is not supported. Write 0x41 for the number 65
 INSERT INTO mark (id, n) VALUES (3, x'31');
 --> OK, 1 affected
 -- differs: MySQL reads another number, so it is refused
---< ERROR 1235 42000: a string such as x'41' as a number is not supported
+--< ERROR 1235 42000: a string such as x'41' as a number is not supported. Write 0x41 for the number 65
 
 CREATE TABLE flagged (id int PRIMARY KEY, b bit(8));
 --> OK
-SELECT count(json_array(b)) n FROM flagged;
---> [n int]
---> 0
-SELECT @@warning_count n;
---> [n int]
---> 0
--- differs: Kunlog warns that a bit becomes a number; MariaDB writes invalid JSON
---< [n int]
---< 1
-SELECT count(json_array(b + 0)) n FROM flagged;
---> [n int]
---> 0
-SELECT @@warning_count n;
---> [n int]
---> 0
+INSERT INTO flagged VALUES (1, 1);
+--> OK, 1 affected
+SELECT json_array(b + 0) a FROM flagged;
+--> [a text]
+--> [1]
+SELECT json_value(json_array(b), '$[0]') a FROM flagged;
+--> [a]
+--> NULL
+-- differs: MariaDB writes invalid JSON, so Kunlog gives the answer of MySQL 8.4
+--< [a text]
+--< base64:type16:AQ==

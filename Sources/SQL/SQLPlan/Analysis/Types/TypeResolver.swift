@@ -323,7 +323,7 @@ struct TypeResolver: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     if mysql != nil {
       let value = try convertedBranch(expression, to: type)
-      if expression.isVariableText { return mixed.implicit(value, type.collation) }
+      if expression.isVariableText { return mixed.implicit(value, type.collation, from: [expression]) }
       let differs = expression.type.isFolded && type.category == .string && type.folding != expression.type.folding
       return differs ? analyzer.literals.collating(value, by: type.folding ?? .binary) : value
     }
