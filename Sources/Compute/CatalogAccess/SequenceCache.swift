@@ -36,17 +36,24 @@ package final class SequenceCache {
     var count: Int64
     /// Statements that ask from then on, by `Loop.now`, must renew the range first.
     var expiresAt: UInt64
-    /// Only this claim has used values above `kept`.
-    var claim: Claim?
-    var kept: Int64 = 0
+    /// The claims of the last use, oldest first. Each counts the values since the last use that was not its own.
+    var uses: [(claim: Claim, count: Int64)]
 
-    mutating func noteUse(by user: Claim?) {
-      if user == nil || user != claim { (claim, kept) = (user, last &- remaining) }
+    /// Takes or skips values.
+    mutating func use(_ count: Int64, for claims: [Claim]) {
+      uses.removeAll { !claims.contains($0.claim) }
+      for claim in claims where !uses.contains(where: { $0.claim == claim }) { uses.append((claim, 0)) }
+      move(by: count)
+    }
+
+    mutating func move(by count: Int64) {
+      (next, remaining) = (next &+ count &* increment, remaining - count)
+      for place in uses.indices { uses[place].count = max(0, uses[place].count &+ count) }
     }
   }
 
-  /// Identifies a statement that may give values back.
-  package struct Claim: Equatable { fileprivate var number: UInt64 }
+  /// Identifies work that may give its values back: a statement, or a part or an attempt of one. Claims can be nested.
+  package struct Claim: Equatable, Sendable { fileprivate var number: UInt64 }
 
   private var lastClaim = Claim(number: 0)
   private let metadata: any MetadataAccess
@@ -101,16 +108,17 @@ package final class SequenceCache {
   /// Skips the reserved values up to one that a row was given by hand.
   ///
   /// - Returns: how many more have to be reserved to get there; nil if none.
-  package func pass(_ value: Int64, _ id: ObjectID, for claim: Claim? = nil) -> Int64? {
+  package func pass(_ value: Int64, _ id: ObjectID, for claims: [Claim] = []) -> Int64? {
     guard let sequence = metadata.image.sequenceOfAnyone(id), sequence.increment == 1, sequence.minimum > 0,
       value <= sequence.maximum
     else { return nil }
-    if value > ranges[id]?.kept ?? .max { ranges[id]?.noteUse(by: claim) }
-    if let range = ranges[id], value >= range.next {
-      let skipped = min(range.remaining, value &- range.next &+ 1)
-      ranges[id]?.next &+= skipped
-      ranges[id]?.remaining -= skipped
+    // Even a value that is already passed keeps other claims from giving it back.
+    let skipped = ranges[id].flatMap { range -> Int64? in
+      let used = range.next &- 1
+      guard value > used &- (range.uses.first?.count ?? 0) else { return nil }
+      return max(0, min(range.remaining, value &- used))
     }
+    if let skipped { ranges[id]?.use(skipped, for: claims) }
     let last = sequence.lastReserved ?? sequence.resumesAt - 1
     return value > last ? value - last : nil
   }
@@ -137,18 +145,14 @@ package final class SequenceCache {
   package private(set) var givenCount = 0
 
   /// The next reserved value; nil if the log must be asked.
-  package func cached(_ id: ObjectID, at time: UInt64 = Loop.now) -> Int64? {
-    time < ranges[id]?.expiresAt ?? 0 ? take(id) : nil
+  package func cached(_ id: ObjectID, for claims: [Claim] = [], at time: UInt64 = Loop.now) -> Int64? {
+    time < ranges[id]?.expiresAt ?? 0 ? take(id, for: claims) : nil
   }
 
   /// The value that `upcoming` or `available` has just promised, even if its range has expired since.
-  package func take(_ id: ObjectID, for claim: Claim? = nil) -> Int64? {
-    guard unused(id) > 0, var range = ranges[id] else { return nil }
-    let value = range.next
-    range.noteUse(by: claim)
-    range.remaining -= 1
-    if range.remaining > 0 { range.next += range.increment }
-    ranges[id] = range
+  package func take(_ id: ObjectID, for claims: [Claim] = []) -> Int64? {
+    guard unused(id) > 0, let value = ranges[id]?.next else { return nil }
+    ranges[id]?.use(1, for: claims)
     givenCount &+= 1
     return value
   }
@@ -158,26 +162,20 @@ package final class SequenceCache {
     return lastClaim
   }
 
-  /// Hands out the claim's taken and skipped values above this one again, if nobody else has used later ones. No row may have one of them.
-  package func giveBack(above value: Int64, _ id: ObjectID, for claim: Claim) {
-    guard let range = ranges[id], range.claim == claim, range.increment == 1, waiting[id] == nil,
-      case let end = max(value, range.kept), end < range.last &- range.remaining
-    else { return }
-    ranges[id]?.next = end + 1
-    ranges[id]?.remaining = range.last - end
-  }
-
-  /// The same for the values that a session has taken, in their order: the last ones that have no gap between them.
-  /// Returns whether those are all.
-  package func giveBack(taken values: [Int64], _ id: ObjectID) -> Bool {
-    guard var range = ranges[id], waiting[id] == nil else { return false }
-    var expected = range.last &- range.remaining &* range.increment
-    for value in values.reversed() {
-      guard value == expected else { return false }
-      (range.next, range.remaining, expected) = (value, range.remaining + 1, value &- range.increment)
-      ranges[id] = range
+  /// Hands out the claim's taken and skipped values again, except those before a use by others. No row may keep one of them.
+  ///
+  /// - Parameter kept: the highest value of an AUTO_INCREMENT counter that stays used; nil for all values of all sequences.
+  /// - Returns: their number.
+  @discardableResult
+  package func giveBack(_ claim: Claim, above kept: (value: Int64, of: ObjectID)? = nil) -> Int64 {
+    var total: Int64 = 0
+    for id in kept.map({ [$0.of] }) ?? Array(ranges.keys) where waiting[id] == nil {
+      guard let range = ranges[id], var count = range.uses.first(where: { $0.claim == claim })?.count else { continue }
+      if let kept { count = range.increment == 1 ? max(0, min(count, range.next &- 1 &- kept.value)) : 0 }
+      ranges[id]?.move(by: -count)
+      total &+= count
     }
-    return true
+    return total
   }
 
   /// Identifies the outage of the log during which values come from expired ranges; nil if there is none.
@@ -198,10 +196,10 @@ package final class SequenceCache {
   ///
   /// - Parameter demand: how many values the statement needs; they are reserved together.
   /// - Throws: 2200H at the end of the sequence.
-  package func next(_ id: ObjectID, principal: String, demand: Int64 = 1) async throws(SQLError) -> Int64 {
+  package func next(_ id: ObjectID, principal: String, demand: Int64 = 1, for claims: [Claim] = []) async throws(SQLError) -> Int64 {
     let askedAt = Loop.now
     while true {
-      if let value = cached(id, at: askedAt) { return value }
+      if let value = cached(id, for: claims, at: askedAt) { return value }
       try await extend(id, principal: principal, demand: demand)
     }
   }
@@ -274,16 +272,15 @@ package final class SequenceCache {
       else { continue }
       if let reset = resets[id], reset > answer.index { continue }
       // What is left stays if the new values follow it.
-      let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? unused(id) : 0
+      let continued = ranges[id].flatMap { $0.last &+ $0.increment == first && $0.definition == Self.essence(current) ? $0 : nil }
+      let left = continued?.remaining ?? 0
       // Every reservation wakes all nodes, so the next one also covers the sessions that have waited for this one.
       let wanted = max(count, Int64(waiting[id]?.count ?? 0) * min(demand, Self.maximumRange))
-      let continued = ranges[id].flatMap { $0.last &+ 1 == first && $0.definition == Self.essence(current) ? $0 : nil }
       ranges[id] = Range(
         next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
         nextCount: min(wanted, Self.maximumRange / 2) * 2,
         definition: Self.essence(current), reservedAt: Loop.now, last: last, count: left + reserved,
-        expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds, claim: continued?.claim,
-        kept: continued?.kept ?? 0)
+        expiresAt: current.cache > 1 ? .max : askedAt + Self.lifeNanoseconds, uses: continued?.uses ?? [])
     }
   }
 

@@ -147,12 +147,12 @@ package final class ExpressionEvaluation {
   package func nextValue(_ id: ObjectID, demand: Int64 = 1) async throws(SQLError) -> Int64 {
     try admission.checkNextValue(id)
     let value: Int64
-    if let cached = session.services.sequences.cached(id) {
+    if let cached = session.services.sequences.cached(id, for: session.sequenceClaims) {
       value = cached
     } else {
-      let (sequences, user) = (session.services.sequences, session.principal)
+      let (sequences, user, claims) = (session.services.sequences, session.principal, session.sequenceClaims)
       value = try await session.waiting { () throws(SQLError) in
-        try await sequences.next(id, principal: user, demand: demand)
+        try await sequences.next(id, principal: user, demand: demand, for: claims)
       }
     }
     session.took(value, ofSequence: id)

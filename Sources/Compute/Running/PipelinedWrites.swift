@@ -23,7 +23,9 @@ package struct PipelinedWrites {
     guard let command = statement as? PreparedCommand, command.kind != .select, command.literals == nil,
       runner.session.transaction?.hasFailed != true, let analyzed = runner.plans.shared(command),
       case .write(let plan) = analyzed.plan,
-      analyzed.canBeBatched(in: runner.session.image)
+      analyzed.canBeBatched(in: runner.session.image),
+      // Values cannot be given back across the end of a cycle.
+      !analyzed.dependencies.advancedSequences.contains(where: { runner.session.image.sequences[$0]?.isCycle == true })
     else { return nil }
     (self.runner, self.analyzed, self.plan) = (runner, analyzed, plan)
   }

@@ -110,6 +110,7 @@ package final class StatementRunner {
     }
     // The next attempt computes the values again.
     session.valueWarnings?.forget(after: 0)
+    session.giveBackStatementValues()
     let isAlone = session.transaction?.isBlock == false
     return result(of: try await attempt(command, tree, parameters, scope, options, restartsTransaction: isAlone), scope)
   }
@@ -161,8 +162,12 @@ package final class StatementRunner {
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
     _ options: Options, restartsTransaction: Bool
   ) async throws(SQLError) -> Outcome {
-    try await transactions.withReplanning(scope, restartsTransaction: restartsTransaction) {
+    let effects = LastingEffects(session)
+    defer { effects.end() }
+    var isRepeated = false
+    return try await transactions.withReplanning(scope, restartsTransaction: restartsTransaction) {
       () throws(AttemptFailure) in
+      if exchange(&isRepeated, with: true) { effects.giveBackValues() }
       // The plan may depend on the snapshot, and the need for a snapshot on the plan.
       try await transactions.takeSnapshot(scope)
       let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
@@ -201,7 +206,6 @@ package final class StatementRunner {
       transaction.machine.release(savepoint)
       scope.searchSnapshot = nil
     }
-    let firstID = session.sequences.firstOfStatement
     var tries = ConflictTries()
     while true {
       try await tries.begin(scope)
@@ -217,7 +221,6 @@ package final class StatementRunner {
         else { throw error }
       }
       scope.forgetSnapshot()
-      session.sequences.firstOfStatement = firstID
       try await failingAsync { () throws(SQLError) in
         try await transactions.rollBack(transaction, to: savepoint)
         try await start.restore()

@@ -1,3 +1,4 @@
+import CatalogAccess
 import Metadata
 import SQLTypes
 import SessionModel
@@ -14,8 +15,8 @@ package struct SessionSequences {
   package var givenInStatement: Int64?
   /// The highest used value of each AUTO_INCREMENT counter that must outlive a rollback of its temporary table.
   package var keptCounters: [ObjectID: Int64] = [:]
-  /// Set while `LastingEffects` watches: the results of nextval.
-  var taken: [(sequence: ObjectID, value: Int64)]?
+  /// The number of calls of nextval and setval.
+  private(set) var changeCount: Int64 = 0
   /// The last `SequenceCache.currentOutage` of which the client was warned.
   fileprivate var reportedOutage: UInt64?
 
@@ -25,7 +26,7 @@ package struct SessionSequences {
   package mutating func gave(_ value: Int64, _ id: ObjectID) {
     values[id] = value
     last = id
-    taken?.append((id, value))
+    changeCount += 1
     used(value, id)
   }
 
@@ -35,10 +36,16 @@ package struct SessionSequences {
   }
 
   /// Records a setval, which affects currval but not lastval.
-  package mutating func set(_ value: Int64, _ id: ObjectID) { values[id] = value }
+  package mutating func set(_ value: Int64, _ id: ObjectID) { (values[id], changeCount) = (value, changeCount + 1) }
 }
 
 extension SessionState {
+  /// Lets the next run of the client's statement draw the same values. The first run must have been undone.
+  package func giveBackStatementValues() {
+    services.sequences.giveBack(sequenceClaims[0])
+    (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
+  }
+
   /// Records a value from the loop's `SequenceCache`. Warns once per outage if the log could not confirm its order.
   package func took(_ value: Int64, ofSequence id: ObjectID) {
     sequences.gave(value, id)

@@ -1,3 +1,4 @@
+import CatalogAccess
 import AdvisoryLocking
 import EventLoop
 import LocalSQL
@@ -120,6 +121,8 @@ package final class SessionState: CatalogUser {
   package var isAltering: Bool { definitionStatement != nil && definitionName == "ALTER TABLE" }
 
   package var sequences = SessionSequences()
+  /// The claim of the client's statement, followed by those of `LastingEffects`.
+  package internal(set) var sequenceClaims: [SequenceCache.Claim]
   package var activity = SessionActivity()
   /// The scope of the running statement.
   package var scope: StatementScope?
@@ -148,6 +151,7 @@ package final class SessionState: CatalogUser {
   ) {
     (self.services, self.functions) = (services, functions)
     self.dialect = dialect
+    sequenceClaims = [services.sequences.newClaim()]
     user = role.name
     roleID = role.id
     (login, ownRole) = (role, (role.name, role.id))
@@ -181,6 +185,7 @@ package final class SessionState: CatalogUser {
     knownAdvisoryLocks?.statementBegan()
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
+    sequenceClaims[0] = services.sequences.newClaim()
     commitProgress = .notSent
   }
 

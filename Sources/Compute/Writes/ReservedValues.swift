@@ -14,13 +14,15 @@ final class ReservedValues {
     var expected: Int64
     /// The highest value that a row has.
     var used: Int64 = 0
+    /// The highest explicit value that advances the counter even if its row is skipped.
+    var offered: Int64 = 0
     /// The last reserved value; 0 before the first block.
     private(set) var end: Int64 = 0
     private var nextSize: Int64 = 1
 
     var leavesGaps = true
 
-    var counter: Int64 { leavesGaps ? max(end, used) : used }
+    var counter: Int64 { leavesGaps ? max(end, used, offered) : used }
 
     init(expected: Int) { self.expected = Int64(expected) }
 
@@ -48,6 +50,8 @@ final class ReservedValues {
   private var openRows = 0
   /// The explicit values of such rows.
   private var openValues: Set<Int64> = []
+  /// `Blocks.used` before the open row began a block above `skipped`. If that row is skipped too, MySQL continues from here.
+  private var usedBeforeBlock: Int64?
   /// The last numbered rows, each with the counter that it leaves if it fails in a value or in a key.
   private var recent: [(row: [StoredValue], afterValue: Int64, afterKey: Int64)] = []
   var tableID: ObjectID?
@@ -68,8 +72,10 @@ final class ReservedValues {
   /// The last consecutive values that were taken.
   var lastRun: ClosedRange<Int64>? { runs.last }
 
-  /// The statement needs no higher value so far.
-  var highestNeeded: Int64 { max(blocks.used, runs.last?.upperBound ?? 0) }
+  /// The explicit value of a skipped row, above which the next block begins. The values left in this block come first.
+  var skipped: (value: Int64, valuesLeft: Int64)? {
+    blocks.offered > blocks.used ? (blocks.offered, max(0, blocks.end - blocks.used)) : nil
+  }
 
   /// How many reserved values would be left after so many more rows; 0 near the end of the sequence.
   func spare(after count: Int, of sequence: SequenceDefinition?) -> Int64 {
@@ -89,6 +95,7 @@ final class ReservedValues {
       runs[runs.count - 1] = run.lowerBound...value
     } else {
       assumeWritten()
+      usedBeforeBlock = blocks.end > 0 && skipped?.valuesLeft == 0 ? blocks.used : nil
       runs.append(value...value)
       blocks.used = value - 1
     }
@@ -104,8 +111,8 @@ final class ReservedValues {
   func pass(_ row: [StoredValue], _ automatic: InsertPlan.AutoIncrement) {
     guard let value = row[automatic.column].integerValue else { return }
     let (before, alwaysCounts) = (blocks.counter, automatic.rowCount == 0 && automatic.leavesGaps)
-    if automatic.reuse != nil { openValues.insert(value) }
-    if automatic.reuse == nil || alwaysCounts { blocks.used = max(blocks.used, value) }
+    if automatic.reuse != nil { openValues.insert(value) } else { blocks.used = max(blocks.used, value) }
+    if alwaysCounts { blocks.offered = max(blocks.offered, value) }
     lastOffered = value
     if blocks.end > 0 { blocks.expected -= 1 }
     recent.append((row, before, alwaysCounts ? blocks.counter : before))
@@ -128,15 +135,18 @@ final class ReservedValues {
       }
       if firstWritten == nil, runs.contains(where: { $0.contains(key) }) { firstWritten = key }
       guard key > blocks.used, runs.last?.contains(key) == true else { continue }
-      openRows = max(0, openRows - 1)
+      (openRows, usedBeforeBlock) = (max(0, openRows - 1), nil)
       blocks.use(Int(key - blocks.used))
     }
   }
 
-  /// The other rows so far were not inserted.
-  func noteSkipped() {
+  /// The other rows so far were not inserted. Gives up their values, and returns the highest one that stays used.
+  func noteSkipped() -> Int64 {
     blocks.expected -= Int64(exchange(&openRows, with: 0))
+    blocks.used = usedBeforeBlock.take() ?? blocks.used
     openValues = []
+    if let run = runs.popLast(), run.lowerBound <= blocks.used { runs.append(run.lowerBound...min(run.upperBound, blocks.used)) }
+    return blocks.used
   }
 
   private func assumeWritten() {

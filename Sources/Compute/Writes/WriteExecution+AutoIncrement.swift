@@ -15,6 +15,7 @@ extension WriteExecution {
     let (id, column, reserved) = (automatic.sequence, automatic.column, reservations[automatic.sequence])
     reserved?.forgetRows()
     reserved?.tableID = automatic.check?.tableID
+    let claims = claims(with: reserved)
     var start = 0
     while start < rows.count {
       let isOpen = automatic.needsValue(rows[start])
@@ -24,7 +25,7 @@ extension WriteExecution {
         // From here on, a duplicate may be the statement's own.
         if let check = automatic.check { session.dialect.generatedKeys?.acrossPieces[check.tableID] = nil }
         let values = run.compactMap { rows[$0][column].integerValue }
-        try await advance(id, past: values.max() ?? 0, for: reserved?.claim)
+        try await advance(id, past: values.max() ?? 0, for: claims)
         for place in run { reserved?.pass(rows[place], automatic) }
         if automatic.announcesExplicitValues { try await announce(values, of: id) }
         if automatic.reportsExplicitValue { session.sequences.givenInStatement = rows[start - 1][column].integerValue }
@@ -36,6 +37,7 @@ extension WriteExecution {
         try await advance(id, past: highestValue(column, of: check.tableID))
         sequences.caughtUp.insert(id)
       }
+      if let skipped = reserved?.skipped, skipped.valuesLeft == 0 { try await advance(id, past: skipped.value, for: claims) }
       let askedAt = Loop.now
       let demand = Int64(run.count) + (reserved?.spare(after: run.count, of: session.image.sequences[id]) ?? 0)
       var needed = demand
@@ -45,7 +47,7 @@ extension WriteExecution {
         }
       }
       for place in run {
-        guard let value = sequences.take(id, for: reserved?.claim) else { break }
+        guard let value = sequences.take(id, for: claims) else { break }
         rows[place][column] = .integer(value)
         session.took(value, ofSequence: id)
         reserved?.take(rows[place], automatic)
@@ -56,6 +58,10 @@ extension WriteExecution {
         try await refuseTaken(run.map { rows[$0][column] }, automatic)
       }
     }
+  }
+
+  private func claims(with reserved: ReservedValues?) -> [SequenceCache.Claim] {
+    reserved.map { session.sequenceClaims + [$0.claim] } ?? session.sequenceClaims
   }
 
   /// Begins the `ReservedValues` of a statement. Returns the argument for `endReservation`.
@@ -75,8 +81,8 @@ extension WriteExecution {
   package func endReservation(_ sequence: ObjectID?) {
     guard let sequence, let reserved = reservations.removeValue(forKey: sequence) else { return }
     let end = reserved.finish()
-    session.services.sequences.giveBack(above: end, sequence, for: reserved.claim)
-    _ = session.services.sequences.pass(end, sequence, for: reserved.claim)
+    session.services.sequences.giveBack(reserved.claim, above: (end, of: sequence))
+    _ = session.services.sequences.pass(end, sequence, for: claims(with: reserved))
     session.sequences.used(end, sequence)
     lastNumbering = Numbering(sequence: sequence, claim: reserved.claim, rows: .reserved(reserved))
   }
@@ -85,11 +91,11 @@ extension WriteExecution {
   func settle(_ automatic: InsertPlan.AutoIncrement, writtenKeys: [StoredValue]) {
     guard let reserved = reservations[automatic.sequence] else { return }
     reserved.note(written: writtenKeys)
-    reserved.noteSkipped()
     if let run = reserved.lastRun, let keys = session.dialect.generatedKeys {
       keys.unsent = keys.unsent.filter { !run.contains($0) }
     }
-    session.services.sequences.giveBack(above: reserved.highestNeeded, automatic.sequence, for: reserved.claim)
+    let used = reserved.noteSkipped()
+    session.services.sequences.giveBack(reserved.claim, above: (used, of: automatic.sequence))
   }
 
   /// Does for all pieces what a tablet does for its own rows: see `InsertPlan.AutoIncrement.check`.
@@ -126,10 +132,10 @@ extension WriteExecution {
   }
 
   /// Makes the next value of a sequence at this node higher than this one.
-  package func advance(_ id: ObjectID, past value: Int64, for claim: SequenceCache.Claim? = nil) async throws(SQLError)
+  package func advance(_ id: ObjectID, past value: Int64, for claims: [SequenceCache.Claim] = []) async throws(SQLError)
   {
     let (sequences, user) = (session.services.sequences, session.principal)
-    while let missing = sequences.pass(value, id, for: claim) {
+    while let missing = sequences.pass(value, id, for: claims) {
       try await session.waiting { () throws(SQLError) in
         try await sequences.extend(id, principal: user, demand: missing)
       }
@@ -170,7 +176,8 @@ extension WriteExecution {
   ///
   /// - Returns: the outcome of a replay that has done the whole write.
   func begin(_ writes: [RowwiseWrite], orReplay replay: () async throws -> WriteOutcome) async throws -> WriteOutcome? {
-    let (transaction, start) = (session.transaction, AttemptStart(session))
+    let (transaction, start, effects) = (session.transaction, AttemptStart(session), LastingEffects(session))
+    defer { effects.end() }
     let savepoint = transaction.map { transactions.setSavepoint(in: $0) }
     defer { if let savepoint { transaction?.machine.release(savepoint) } }
     do { for write in writes { try await write.begin() } } catch {
@@ -179,6 +186,7 @@ extension WriteExecution {
       else { throw error }
       if let transaction, let savepoint { try await transactions.rollBack(transaction, to: savepoint) }
       try await start.restore()
+      effects.giveBackValues()
       let outcome = try await replay()
       guard writes[0].plan.replayMaySucceed else { throw error }
       return outcome

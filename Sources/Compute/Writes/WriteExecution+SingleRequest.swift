@@ -87,14 +87,13 @@ extension WriteExecution {
       (rows[0], sequence) = (row, isGenerated ? automatic.sequence : nil)
     }
     guard let request = request(inserting: rows, plan, parameters, routes) else { return nil }
-    let sequences = session.services.sequences
-    let claim = plan.autoIncrement == nil ? nil : sequences.newClaim()
-    if let sequence, let value = sequences.take(sequence, for: claim) { session.took(value, ofSequence: sequence) }
-    if let automatic = plan.autoIncrement, let claim, case let value = rows[0][automatic.column].integerValue {
+    let (sequences, claims) = (session.services.sequences, session.sequenceClaims)
+    if let sequence, let value = sequences.take(sequence, for: claims) { session.took(value, ofSequence: sequence) }
+    if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
       if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
-      if !isGenerated { _ = sequences.pass(value ?? 0, automatic.sequence, for: claim) }
+      if !isGenerated { _ = sequences.pass(value ?? 0, automatic.sequence, for: claims) }
       lastNumbering = Numbering(
-        sequence: automatic.sequence, claim: claim, rows: .one(leavesGap: isGenerated && automatic.leavesGaps))
+        sequence: automatic.sequence, claim: claims[0], rows: .one(leavesGap: isGenerated && automatic.leavesGaps))
     }
     return request
   }

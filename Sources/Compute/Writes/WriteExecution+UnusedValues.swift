@@ -22,8 +22,22 @@ extension WriteExecution {
   /// Comes before each INSERT that may call `giveBackValues`.
   package func forgetNumbering() { (lastNumbering, writer.refusedRows) = (nil, nil) }
 
-  /// Sets the counter back to the row at which an INSERT has failed. The statement must have been undone.
+  /// Runs a routine's INSERT. If it fails, it leaves the counter where a client's INSERT would.
+  package func numberingSeparately<Result>(_ body: () async throws(SQLError) -> Result) async throws(SQLError) -> Result {
+    let outer = (lastNumbering.take(), writer.refusedRows.take())
+    do {
+      let result = try await body()
+      (lastNumbering, writer.refusedRows) = outer
+      return result
+    } catch {
+      giveBackValues(after: error)
+      throw error
+    }
+  }
+
+  /// Sets the counter back to the row at which an INSERT has failed. None of its rows may be kept.
   package func giveBackValues(after error: SQLError) {
+    if error.cause == .tableMoved, let lastNumbering { session.services.sequences.giveBack(lastNumbering.claim) }
     guard error.isAboutValue || [.uniqueViolation, .foreignKeyViolation].contains(error.sqlState),
       let numbering = lastNumbering, case let refused = writer.refusedRows,
       refused.map({ MySQLTable($0.table, session.image).autoIncrement?.sequence.id == numbering.sequence }) != false
@@ -33,7 +47,7 @@ extension WriteExecution {
       case .one(let leavesGap): leavesGap && !error.isAboutValue ? nil : 0
       case .reserved(let reserved): reserved.counter(after: refused, error, session.image)
       }
-    if let counter { session.services.sequences.giveBack(above: counter, numbering.sequence, for: numbering.claim) }
+    if let counter { session.services.sequences.giveBack(numbering.claim, above: (counter, of: numbering.sequence)) }
   }
 
   /// Evaluates all values of the rows. If one fails, the rows before it still advance the counter.
@@ -65,6 +79,7 @@ extension WriteExecution {
     let generated = rows.firstIndex(where: automatic.needsValue) ?? rows.endIndex
     let advancing = rows.firstIndex { $0[automatic.column].integerValue ?? 0 > max(used, 0) } ?? rows.endIndex
     var end = max(generated, advancing)
+    if let left = reservations[id]?.skipped?.valuesLeft, left < end - generated { end = generated + max(1, Int(left)) }
     // Only when the others are written is it known whether the last row of a query begins a block.
     if automatic.rowCount == 0, let last = rows[..<end].lastIndex(where: automatic.needsValue), last > generated {
       end = last

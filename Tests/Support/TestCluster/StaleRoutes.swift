@@ -30,7 +30,7 @@ package final class StaleRoutes {
   private func refusal(of request: ShardRequest) -> ShardFailure? {
     guard request.fragments.contains(where: { !$0.tablets.isEmpty }) else { return nil }
     countdown -= 1
-    // A second attempt would take new values of sequences, and later answers would show the gap.
+    // After error 40001, the values of sequences stay used, and later answers would show the gap.
     guard countdown == 0, node.services.sequences.givenCount == sequenceValues else { return nil }
     hasRefused = true
     return .staleRoute(requiredIndex: request.metadataIndex)

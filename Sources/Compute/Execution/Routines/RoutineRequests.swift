@@ -30,14 +30,16 @@ struct RoutineRequests {
     case .run(let statement):
       // A trigger of a foreign key's action sees the transaction's snapshot.
       return try await transaction.reading(newest: false) { () throws(SQLError) in
-        try await run(statement, within: scope)
+        guard case .insert = statement.tree else { return try await run(statement, within: scope) }
+        return try await session.writes.numberingSeparately { () throws(SQLError) in try await run(statement, within: scope) }
       }
     case .runTogether(let statement, let runs):
       return try await transaction.reading(newest: false) { () throws(SQLError) in
         try await run(statement, together: runs, within: scope)
       }
     case .probe(let statement):
-      let start = AttemptStart(session.state)
+      let (start, effects) = (AttemptStart(session.state), LastingEffects(session.state))
+      defer { effects.end() }
       do throws(SQLError) {
         let result = try await self.answer(.run(statement))
         answer.count = result.columns == nil ? 1 : result.count
@@ -46,6 +48,7 @@ struct RoutineRequests {
       }
       session.state.routines.changedRows = answer.changedRows
       try await start.restore()
+      effects.giveBackValues()
     case .countChangedRow: session.state.routines.changedRows += 1
     case .setSavepoint: answer.count = Int(session.transactions.setSavepoint(in: transaction).number)
     case .endSavepoint(let number, let keeps):

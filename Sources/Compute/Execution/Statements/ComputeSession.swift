@@ -145,6 +145,7 @@ package final class ComputeSession: SessionBackend {
         }
         repeats -= 1
         await transactionCommands.failed()
+        state.giveBackStatementValues()
       }
     }
   }

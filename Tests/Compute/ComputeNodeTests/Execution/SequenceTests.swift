@@ -4,6 +4,7 @@ import Execution
 import Metadata
 import SQLTypes
 import SessionModel
+import ShardClient
 import Testing
 
 /// Sequences in statements; the answers are PostgreSQL 15's.
@@ -41,6 +42,37 @@ import Testing
     var values: [Int64] = []
     for session in sessions { values.append(try await session.value) }
     #expect(values.sorted() == [1, 2, 3, 4, 5, 6, 7, 8, 9])
+  }
+
+  @Test func `A claim gives back only the values that follow the last use by others`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence s")
+    let id = try #require(cluster.metadata.image.sequences.keys.first)
+    let cache = SequenceCache(metadata: cluster.metadata)
+    let (outer, inner, other) = (cache.newClaim(), cache.newClaim(), cache.newClaim())
+    #expect(try await cache.next(id, principal: "abc", demand: 10, for: [outer]) == 1)
+    #expect([[other], [outer], [outer, inner]].map { cache.take(id, for: $0) } == [2, 3, 4])
+    #expect([other, inner, outer, outer].map { cache.giveBack($0) } == [0, 1, 1, 0])
+    #expect(cache.take(id, for: [outer]) == 3)
+    #expect(cache.pass(3, id, for: [other]) == nil)
+    #expect(cache.giveBack(outer) == 0)
+  }
+
+  @Test func `A statement draws the same values after a stale route`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (id serial primary key, n int)")
+    cluster.shards.requestFault = .notSent(.staleRoute(requiredIndex: 0))
+    #expect(try await cluster.query("insert into t (n) values (1), (2) returning id") == [["1"], ["2"]])
+  }
+
+  @Test func `A batch leaves no gap at the end of a cycle`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence s start 2 maxvalue 3 cycle")
+    try await cluster.run("create table t (turn int default nextval('s'), n int unique)")
+    let insert = try await cluster.session.parse(
+      "insert into t (n) values ($1) on conflict do nothing", parameterTypes: [])
+    #expect(try await cluster.session.executeTogether(insert, runs: [1, 1, 2].map { [.integer($0)] }) == nil)
+    #expect(try await cluster.query("select nextval('s')") == [["2"]])
   }
 
   @Test func `Columns may be arrays`() async throws {

@@ -22,7 +22,6 @@ SELECT * FROM sale PARTITION (old);
 --> [id int | day date | amount int | twice int]
 --> 1 | 2019-05-01 | 1 | 2
 --> 2 | 2020-05-01 | 2 | 4
--- unwrapped: the gap before the next value of AUTO_INCREMENT depends on the size of batches
 INSERT INTO sale (day, amount) VALUES ('2023-01-01', 5);
 --> OK, 1 affected, id 5
 INSERT INTO sale (day, amount) VALUES ('2023-01-01', 0);
