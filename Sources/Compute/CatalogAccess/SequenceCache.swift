@@ -196,7 +196,9 @@ package final class SequenceCache {
   ///
   /// - Parameter demand: how many values the statement needs; they are reserved together.
   /// - Throws: 2200H at the end of the sequence.
-  package func next(_ id: ObjectID, principal: String, demand: Int64 = 1, for claims: [Claim] = []) async throws(SQLError) -> Int64 {
+  package func next(_ id: ObjectID, principal: String, demand: Int64 = 1, for claims: [Claim] = [])
+    async throws(SQLError) -> Int64
+  {
     let askedAt = Loop.now
     while true {
       if let value = cached(id, for: claims, at: askedAt) { return value }
@@ -272,7 +274,9 @@ package final class SequenceCache {
       else { continue }
       if let reset = resets[id], reset > answer.index { continue }
       // What is left stays if the new values follow it.
-      let continued = ranges[id].flatMap { $0.last &+ $0.increment == first && $0.definition == Self.essence(current) ? $0 : nil }
+      let continued = ranges[id].flatMap {
+        $0.last &+ $0.increment == first && $0.definition == Self.essence(current) ? $0 : nil
+      }
       let left = continued?.remaining ?? 0
       // Every reservation wakes all nodes, so the next one also covers the sessions that have waited for this one.
       let wanted = max(count, Int64(waiting[id]?.count ?? 0) * min(demand, Self.maximumRange))

@@ -235,8 +235,9 @@ extension MySQLTableChanges {
     var copy = try definitions.copy(of: own)
     (copy.name, copy.partitioning) = (RelationName(schema: own.schema, name: "#new \(old.id)"), partitioning)
     if let (_, sequence) = seen.autoIncrement {
- copy.changes.append(.autoIncrement(session.services.sequences.firstUnusedOfAll(sequence) ?? sequence.nextUnreserved))
-}
+      copy.changes.append(
+        .autoIncrement(session.services.sequences.firstUnusedOfAll(sequence) ?? sequence.nextUnreserved))
+    }
     try await definitions.create(copy)
     let new = try session.catalog.table(copy.name)
     try checkIsComplete(new)

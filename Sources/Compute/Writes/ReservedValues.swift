@@ -145,7 +145,9 @@ final class ReservedValues {
     blocks.expected -= Int64(exchange(&openRows, with: 0))
     blocks.used = usedBeforeBlock.take() ?? blocks.used
     openValues = []
-    if let run = runs.popLast(), run.lowerBound <= blocks.used { runs.append(run.lowerBound...min(run.upperBound, blocks.used)) }
+    if let run = runs.popLast(), run.lowerBound <= blocks.used {
+      runs.append(run.lowerBound...min(run.upperBound, blocks.used))
+    }
     return blocks.used
   }
 

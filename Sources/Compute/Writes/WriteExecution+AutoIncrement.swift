@@ -37,7 +37,9 @@ extension WriteExecution {
         try await advance(id, past: highestValue(column, of: check.tableID))
         sequences.caughtUp.insert(id)
       }
-      if let skipped = reserved?.skipped, skipped.valuesLeft == 0 { try await advance(id, past: skipped.value, for: claims) }
+      if let skipped = reserved?.skipped, skipped.valuesLeft == 0 {
+        try await advance(id, past: skipped.value, for: claims)
+      }
       let askedAt = Loop.now
       let demand = Int64(run.count) + (reserved?.spare(after: run.count, of: session.image.sequences[id]) ?? 0)
       var needed = demand

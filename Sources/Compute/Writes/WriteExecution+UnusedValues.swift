@@ -23,7 +23,8 @@ extension WriteExecution {
   package func forgetNumbering() { (lastNumbering, writer.refusedRows) = (nil, nil) }
 
   /// Runs a routine's INSERT. If it fails, it leaves the counter where a client's INSERT would.
-  package func numberingSeparately<Result>(_ body: () async throws(SQLError) -> Result) async throws(SQLError) -> Result {
+  package func numberingSeparately<Result>(_ body: () async throws(SQLError) -> Result) async throws(SQLError) -> Result
+  {
     let outer = (lastNumbering.take(), writer.refusedRows.take())
     do {
       let result = try await body()

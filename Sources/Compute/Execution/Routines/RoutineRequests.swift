@@ -31,7 +31,9 @@ struct RoutineRequests {
       // A trigger of a foreign key's action sees the transaction's snapshot.
       return try await transaction.reading(newest: false) { () throws(SQLError) in
         guard case .insert = statement.tree else { return try await run(statement, within: scope) }
-        return try await session.writes.numberingSeparately { () throws(SQLError) in try await run(statement, within: scope) }
+        return try await session.writes.numberingSeparately { () throws(SQLError) in
+          try await run(statement, within: scope)
+        }
       }
     case .runTogether(let statement, let runs):
       return try await transaction.reading(newest: false) { () throws(SQLError) in

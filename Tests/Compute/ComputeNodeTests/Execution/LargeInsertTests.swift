@@ -10,7 +10,9 @@ import Testing
     try await cluster.run("create table low_node partition of node for values from (0) to (100000)")
     try await cluster.run("alter table low_node add foreign key (next) references node")
     let count = BatchSizes.standard.uncheckedKeys + 10
-    func insert(first: Int) -> String { "insert into node select n, \(first + 1) - n from generate_series(1, \(count)) n" }
+    func insert(first: Int) -> String {
+      "insert into node select n, \(first + 1) - n from generate_series(1, \(count)) n"
+    }
     #expect(await cluster.failure(insert(first: count + 1))?.sqlState == .foreignKeyViolation)
     #expect(try await cluster.run(insert(first: count)) == "INSERT 0 \(count)")
   }
