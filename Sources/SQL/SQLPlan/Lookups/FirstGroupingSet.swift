@@ -63,6 +63,6 @@ struct FirstGroupingSet {
   }
 
   private func marked(_ part: Query) -> Query {
-    Paging.enclosing(part, before: [], after: [Paging.call("pg_lookups_fail", [])], &rewriter.rangeTable)
+    RoundMarkers.enclosing(part, before: [], after: [RoundMarkers.call("pg_lookups_fail", [])], &rewriter.rangeTable)
   }
 }

@@ -24,11 +24,11 @@ struct LaterBranches {
         tables.allSatisfy({ id in all.count { $0 == id } == 1 }), !relations(in: right).contains(where: isCommonTable)
       else { return nil }
       for table in tables { branches[table] = name }
-      let marker = Paging.call(Self.markerName, [.constant(.integer(Int64(name)), .int8)])
+      let marker = RoundMarkers.call(Self.markerName, [.constant(.integer(Int64(name)), .int8)])
       var result = query
       result.body = .setOperation(
         .union, isAll: true, left: left,
-        right: Paging.enclosing(right, before: [marker], after: [], &rewriter.rangeTable))
+        right: RoundMarkers.enclosing(right, before: [marker], after: [], &rewriter.rangeTable))
       return result
     }
   }

@@ -142,7 +142,7 @@ struct Paging {
     let boundaries = pages.compactMap(\.boundary)
     let single = pages.filter { $0.boundary == nil }.map { number($0.lookup) }
     let tests = boundaries.flatMap { boundary in
-      boundary.tests.map { call("pg_before_boundary", number(boundary.owner) + $0) }
+      boundary.tests.map { RoundMarkers.call("pg_before_boundary", number(boundary.owner) + $0) }
     }
     select.condition = .all(tests.withoutRepeats + (select.condition?.conjuncts ?? []))
     // Each outer row has its own pages. SQLite may compute an uncorrelated join only once, so its pages stay open.
@@ -150,50 +150,12 @@ struct Paging {
     let isCorrelated = !QueryWalker.outerRelations(of: join, rangeTable).isEmpty
     // The boundary lies within the page of the first table, so it moves first.
     let ends =
-      boundaries.prefix(1).map { call("pg_boundary_reached", number($0.owner)) }
-      + single.map { call("pg_page_ended", $0) }
+      boundaries.prefix(1).map { RoundMarkers.call("pg_boundary_reached", number($0.owner)) }
+      + single.map { RoundMarkers.call("pg_page_ended", $0) }
     let rows = OpenFrames.marking(query.with(select), ends: ends, &rangeTable)
-    return enclosing(
-      rows, before: isCorrelated ? single.map { call("pg_page_began", $0) } : [], after: ends, &rangeTable
+    return RoundMarkers.enclosing(
+      rows, before: isCorrelated ? single.map { RoundMarkers.call("pg_page_began", $0) } : [], after: ends, &rangeTable
     )
-  }
-
-  /// A function of `LookupRounds`.
-  static func call(_ name: String, _ arguments: [TypedExpression]) -> TypedExpression {
-    let signature = FunctionSignature(
-      kind: .function, name: name, argumentTypes: arguments.map(\.type), resultType: .bool, isStrict: false,
-      implementation: .sqlite(name))
-    return .call(.init(signature: signature, arguments: arguments, type: .bool))
-  }
-
-  /// Makes these calls around the rows of a query, within its LIMIT. OFFSET keeps outer conditions away from them.
-  static func enclosing(
-    _ query: Query, before: [TypedExpression], after: [TypedExpression], _ rangeTable: inout RangeTable
-  ) -> Query {
-    var rows = query
-    (rows.commonTables, rows.limit, rows.offset) = ([], nil, nil)
-    if rows.columns.isEmpty, case .select(var select) = rows.body {
-      select.targets = [.constant(.null, .int8)]
-      (rows.body, rows.columns) = (.select(select), Query(select).columns)
-    }
-    func marker(_ call: TypedExpression) -> Query {
-      // SQLite expects as many rows of this union as of its last operand, and indexes no joined subquery for a few. It takes two
-      // functions of one row for 625 rows.
-      let from = (0..<(query.limit == nil ? 2 : 0)).map { _ in
-        FromNode.relation(rangeTable.add(perRow: [.constant(.null, .int8)]))
-      }
-      return Query(Select(targets: rows.columns.map { .constant(.null, $0.type) }, from: from, condition: call))
-    }
-    let output = rangeTable.addOutput(rows.columns)
-    func union(_ left: Query, _ right: Query) -> Query {
-      Query(
-        body: .setOperation(.union, isAll: true, left: left, right: right), columns: rows.columns,
-        outputRelation: output)
-    }
-    let parts = before.map(marker) + [rows.fenced] + after.map(marker)
-    var marked = parts.dropFirst().reduce(parts[0], union)
-    (marked.commonTables, marked.limit, marked.offset) = (query.commonTables, query.limit, query.offset)
-    return marked.fenced
   }
 }
 
