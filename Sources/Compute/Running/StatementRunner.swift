@@ -229,9 +229,35 @@ package final class StatementRunner {
     }
   }
 
+  /// Undoes the statement if it meets a duplicate key, and runs `AnalyzedStatement.deletingFirst` instead.
   private func run(
-    _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options
+    _ analyzed: AnalyzedStatement, orElse deletingFirst: AnalyzedStatement, in transaction: SessionTransaction,
+    _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options
   ) async throws(AttemptFailure) -> Outcome {
+    let (start, savepoint) = (AttemptStart(session), transactions.setSavepoint(in: transaction))
+    let effects = LastingEffects(session)
+    defer {
+      effects.end()
+      transaction.machine.release(savepoint)
+    }
+    do { return try await run(analyzed, parameters, scope, options, mayReorder: false) } catch {
+      guard case .failed(let failure) = error, ["23505", "23P01"].contains(failure.sqlState.rawValue) else { throw error }
+    }
+    try await failingAsync { () throws(SQLError) in
+      try await transactions.rollBack(transaction, to: savepoint)
+      try await start.restore()
+    }
+    effects.giveBackValues()
+    return try await run(deletingFirst, parameters, scope, options)
+  }
+
+  private func run(
+    _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options,
+    mayReorder: Bool = true
+  ) async throws(AttemptFailure) -> Outcome {
+    if mayReorder, let other = analyzed.deletingFirst, let transaction = session.transaction {
+      return try await run(analyzed, orElse: other, in: transaction, parameters, scope, options)
+    }
     let end = StatementEnd(writes, scope)
     // These do not see the statement's writes even if they fire after it.
     let hasStableTriggers = hasStableTriggers(analyzed)

@@ -21,7 +21,7 @@ package struct StatementPart: Sendable {
 /// adds parts for what the later ones read of changed tables.
 struct PartsPlanner {
   /// A late part by its title, which is the same in each pass, or the main plan (nil).
-  private typealias Step = (title: String?, writes: [PlannedWrite])
+  private typealias Step = (title: String?, statement: AnalyzedStatement)
 
   /// The order in which they run; nil: as they are written.
   private let order: [Step]?
@@ -36,15 +36,20 @@ struct PartsPlanner {
   /// The parts whose rows each part reads.
   private var inputs: [String: Set<String>] = [:]
   private var dependencies = PlanDependencies()
+  /// See `AnalyzedStatement.deletingFirst`.
+  private var deletingFirst: AnalyzedStatement?
 
   static func plan(_ statement: Statement, by planner: Planner, text: String, parameterTypes: [SQLType])
     throws(SQLError) -> AnalyzedStatement
   {
+    var deletingFirst: AnalyzedStatement?
     func pass(_ planner: Planner, _ order: [Step]?, tracked: Set<ObjectID> = []) -> PartsPlanner {
-      PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, order: order, tracked: tracked)
+      var pass = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, order: order, tracked: tracked)
+      pass.deletingFirst = deletingFirst
+      return pass
     }
     func complete(_ analyzed: AnalyzedStatement, _ order: [Step]?) throws(SQLError) -> AnalyzedStatement {
-      let tracked = searchedAfterChange(order?.flatMap(\.writes) ?? analyzed.writes, planner.image)
+      let tracked = searchedAfterChange(order?.flatMap(\.statement.writes) ?? analyzed.writes, planner.image)
       guard !tracked.isEmpty || analyzed.searchesInParts else { return analyzed }
       var planner = planner
       planner.searchesBeforeWriting = analyzed.searchesInParts
@@ -53,14 +58,18 @@ struct PartsPlanner {
     }
     var first = pass(planner, nil)
     let analyzed = try first.plan(statement)
-    if first.wantedOrder.last?.title != nil, !first.insertsBeforeDeleting(statement) {
-      var second = pass(planner, first.wantedOrder)
-      // PostgreSQL promises no order, so the written one will do if locks rule out the usual one.
-      do { return try complete(second.plan(statement), first.wantedOrder) } catch {
-        guard error.sqlState == .featureNotSupported else { throw error }
-      }
+    guard first.wantedOrder.last?.title != nil else { return try complete(analyzed, nil) }
+    if first.insertsBeforeDeleting(statement) {
+      let written = try complete(analyzed, nil)
+      guard first.dependsOnOrder(statement) else { return written }
+      deletingFirst = written
     }
-    return try complete(analyzed, nil)
+    var second = pass(planner, first.wantedOrder)
+    do { return try complete(second.plan(statement), first.wantedOrder) } catch {
+      // Locks may rule out PostgreSQL's order.
+      guard error.sqlState == .featureNotSupported, !first.dependsOnOrder(statement) else { throw error }
+      return try complete(analyzed, nil)
+    }
   }
 
   private init(planner: Planner, text: String, parameterTypes: [SQLType], order: [Step]?, tracked: Set<ObjectID>) {
@@ -93,8 +102,8 @@ struct PartsPlanner {
       parts.insert(part, at: 0)
     }
     let (before, after) = lateParts(aroundReaderOf: read)
-    let step = { (part: StatementPart) -> Step in (part.title, part.statement.writes) }
-    wantedOrder = before.map(step) + [(nil, analyzed.writes)] + after.map(step)
+    let step = { (part: StatementPart) -> Step in (part.title, part.statement) }
+    wantedOrder = before.map(step) + [(nil, analyzed)] + after.map(step)
     if order != nil { parts = early.filter { needed.contains($0.name) } + before + after }
     for place in parts.indices {
       guard let query = parts[place].statement.plan.source, let locks = query.rowLocks, locks.wait == .skipLocked,
@@ -102,14 +111,27 @@ struct PartsPlanner {
       else { continue }
       parts[place].locksAllTargets = LockedKeys.restrictWrites(of: statement, to: table, in: planner.image)
     }
-    return analyzed.following(parts, parameterTypes: parameterTypes, dependencies: dependencies)
+    return analyzed.following(parts, parameterTypes: parameterTypes, dependencies: dependencies, deletingFirst: deletingFirst)
+  }
+
+  /// Whether the written order may give another result than PostgreSQL's order does if it succeeds.
+  private func dependsOnOrder(_ statement: Statement) -> Bool {
+    let steps = wantedOrder.map { step in
+      (place: late.firstIndex { $0.title == step.title } ?? late.count, effects: PartEffects(step.statement, planner.image))
+    }
+    return steps.enumerated().contains { index, step in
+      steps[index...].contains {
+        $0.place < step.place
+          && step.effects.mustPrecede($0.effects, failsOnConflict: step.place == late.count && statement.isPlainInsert)
+      }
+    }
   }
 
   /// Whether PostgreSQL's order would insert into a table before a part deletes from it. A key that is used again would fail then.
   private func insertsBeforeDeleting(_ statement: Statement) -> Bool {
-    guard case .insert(let insert) = statement, insert.onConflict == nil else { return false }
-    let inserted = wantedOrder.filter { $0.title == nil }.flatMap(\.writes).map(\.table)
-    return wantedOrder.drop { $0.title != nil }.flatMap(\.writes).contains {
+    guard statement.isPlainInsert else { return false }
+    let inserted = wantedOrder.filter { $0.title == nil }.flatMap(\.statement.writes).map(\.table)
+    return wantedOrder.drop { $0.title != nil }.flatMap(\.statement.writes).contains {
       $0.events.contains(.delete) && inserted.contains($0.table)
     }
   }
@@ -178,7 +200,7 @@ struct PartsPlanner {
   private mutating func add(_ statement: Statement, title: String?, isLate: Bool = true) throws(SQLError) -> (
     AnalyzedStatement, Set<String>
   ) {
-    let earlier = order?.prefix { $0.title != title }.flatMap(\.writes) ?? late.flatMap(\.statement.writes)
+    let earlier = order?.prefix { $0.title != title }.flatMap(\.statement.writes) ?? late.flatMap(\.statement.writes)
     let writes = isLate ? earlier : []
     let changed = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
     let rows = EarlierRows(changed: changed, early: Set(early.map(\.name)), prefix: "part \(inputs.count + 1).")
@@ -210,18 +232,19 @@ struct PartsPlanner {
 
   /// Locks and MERGE need the rows themselves, which may no longer be as they were.
   private func refuseLocks(of analyzed: AnalyzedStatement, on changed: Set<ObjectID>) throws(SQLError) {
-    let locks = analyzed.subqueryLocks + [analyzed.plan.source?.locks].compactMap(\.self)
     let isMerge = analyzed.command == .merge
-    let tables = locks.flatMap(\.relations).map(\.tableID) + (isMerge ? analyzed.writes.map(\.table) : [])
+    let tables = analyzed.lockedTables + (isMerge ? analyzed.writes.map(\.table) : [])
     guard let name = tables.first(where: changed.contains).flatMap({ planner.image.tables[$0]?.name }) else { return }
     throw SQLError(
       .featureNotSupported,
-      "\(isMerge ? "MERGE into" : "locking rows of") table \"\(name)\", which WITH changes, is not supported",
+      "\(isMerge ? "MERGE into" : "locking rows of") table \"\(name)\", which another part of the statement changes, is not supported",
       hint: isMerge ? "Use two statements." : "Lock them in a WITH query that does not read the rows of a write.")
   }
 }
 
 extension Statement {
+  fileprivate var isPlainInsert: Bool { if case .insert(let insert) = self { insert.onConflict == nil } else { false } }
+
   /// Whether WITH contains an INSERT, UPDATE, DELETE or a query that locks rows.
   var hasParts: Bool { with?.tables.contains(where: \.isPart) == true }
 
