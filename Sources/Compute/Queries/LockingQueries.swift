@@ -320,7 +320,7 @@ extension QueryExecution {
       scope.forgetSnapshot()
       try await failingAsync(start.restore)
       // PostgreSQL too draws a second value for a row that has changed, but not for the other rows.
-      effects.prepareRerun(givesBackValues: false)
+      effects.prepareRerun(givesBackValues: held.count != locks.targets.count)
     }
   }
 
