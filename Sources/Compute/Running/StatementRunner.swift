@@ -241,7 +241,9 @@ package final class StatementRunner {
       transaction.machine.release(savepoint)
     }
     do { return try await run(analyzed, parameters, scope, options, mayReorder: false) } catch {
-      guard case .failed(let failure) = error, ["23505", "23P01"].contains(failure.sqlState.rawValue) else { throw error }
+      guard case .failed(let failure) = error, ["23505", "23P01"].contains(failure.sqlState.rawValue) else {
+        throw error
+      }
     }
     try await failingAsync { () throws(SQLError) in
       try await transactions.rollBack(transaction, to: savepoint)

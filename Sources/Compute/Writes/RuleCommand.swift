@@ -230,6 +230,10 @@ struct RuleCommand {
 extension Statement {
   /// Such a command uses all rows of its rule.
   fileprivate var insertsValues: Bool {
-    if case .insert(let insert) = self, case .query(let query) = insert.source, case .values = query.body { true } else { false }
+    if case .insert(let insert) = self, case .query(let query) = insert.source, case .values = query.body {
+      true
+    } else {
+      false
+    }
   }
 }

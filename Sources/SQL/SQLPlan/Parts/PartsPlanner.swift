@@ -44,7 +44,8 @@ struct PartsPlanner {
   {
     var deletingFirst: AnalyzedStatement?
     func pass(_ planner: Planner, _ order: [Step]?, tracked: Set<ObjectID> = []) -> PartsPlanner {
-      var pass = PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, order: order, tracked: tracked)
+      var pass = PartsPlanner(
+        planner: planner, text: text, parameterTypes: parameterTypes, order: order, tracked: tracked)
       pass.deletingFirst = deletingFirst
       return pass
     }
@@ -111,13 +112,17 @@ struct PartsPlanner {
       else { continue }
       parts[place].locksAllTargets = LockedKeys.restrictWrites(of: statement, to: table, in: planner.image)
     }
-    return analyzed.following(parts, parameterTypes: parameterTypes, dependencies: dependencies, deletingFirst: deletingFirst)
+    return analyzed.following(
+      parts, parameterTypes: parameterTypes, dependencies: dependencies, deletingFirst: deletingFirst)
   }
 
   /// Whether the written order may give another result than PostgreSQL's order does if it succeeds.
   private func dependsOnOrder(_ statement: Statement) -> Bool {
     let steps = wantedOrder.map { step in
-      (place: late.firstIndex { $0.title == step.title } ?? late.count, effects: PartEffects(step.statement, planner.image))
+      (
+        place: late.firstIndex { $0.title == step.title } ?? late.count,
+        effects: PartEffects(step.statement, planner.image)
+      )
     }
     return steps.enumerated().contains { index, step in
       steps[index...].contains {

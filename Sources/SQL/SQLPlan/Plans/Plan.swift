@@ -58,7 +58,10 @@ package final class AnalyzedStatement: Sendable {
   }
 
   /// The same plan after these parts, with the parameters and dependencies of all.
-  func following(_ parts: [StatementPart], parameterTypes: [SQLType], dependencies: PlanDependencies, deletingFirst: AnalyzedStatement?)
+  func following(
+    _ parts: [StatementPart], parameterTypes: [SQLType], dependencies: PlanDependencies,
+    deletingFirst: AnalyzedStatement?
+  )
     -> AnalyzedStatement
   {
     AnalyzedStatement(

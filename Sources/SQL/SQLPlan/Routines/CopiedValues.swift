@@ -38,7 +38,9 @@ package struct CopiedValues: Hashable, @unchecked Sendable {
   package func routines(in image: Image) -> [FunctionDefinition] {
     var found: [FunctionDefinition] = []
     for value in values.values {
-      value.visit { if case .call(let call) = $0, call.isRoutine { found += image.functions(named: call.signature.name) } }
+      value.visit {
+        if case .call(let call) = $0, call.isRoutine { found += image.functions(named: call.signature.name) }
+      }
     }
     return found
   }
