@@ -44,7 +44,6 @@ extension Analyzer {
     }
     var groupBy: [TypedExpression] = []
     for key in sets.joined() where !groupBy.contains(key) { groupBy.append(key) }
-    VariableOrder(analyzer: self).warn(ofOrder: orderBy, groups: groupBy, beside: targets)
     // GROUP BY () creates one group, like an aggregate or HAVING alone.
     if groupBy.isEmpty, !core.groupBy.isEmpty, having == nil { having = .constant(.boolean(true), .bool) }
     expressions.transactionIDs.note(order: orderBy, groups: groupBy)
@@ -91,7 +90,8 @@ extension Analyzer {
     }
     if orderBy.isEmpty { query.orderBy = try implicitOrder(of: select, statement, scope) }
     CheckedRows(analyzer: self).place(in: &query, &select, sets: &sets, isLimited: statement.limit != nil)
-    return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
+    query = try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
+    return try VariableOrder(analyzer: self).sorted(query, written: select)
   }
 
   /// The order that MySQL's MATCH or GROUP BY gives to a query without ORDER BY.

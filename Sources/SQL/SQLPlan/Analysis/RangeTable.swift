@@ -37,6 +37,8 @@ struct RangeTable {
     var isLateral = false
     /// Whether shards run the subquery, so that it is an input of the compute node.
     var isIsland = false
+    /// Whether all rows of the subquery are computed first, and only once.
+    var isMaterialized = false
     /// For a table: its indexes that conditions must be written for.
     var indexes = TableIndexes()
     /// For a table: the order into which the compute node brings its rows before it joins them (`KeepScanOrder`).
@@ -80,11 +82,13 @@ struct RangeTable {
   }
 
   /// Adds a query, with its columns.
-  mutating func add(_ query: Query, name: String, isLateral: Bool = false, isIsland: Bool = false) -> Int {
+  ///
+  /// - Parameter mayAssign: whether `Query.assignsInRows` applies to it.
+  mutating func add(_ query: Query, name: String, isLateral: Bool = false, isIsland: Bool = false, mayAssign: Bool = false) -> Int {
     add(
       Entry(
         name: name, columns: query.columns.map { Column(name: $0.name, type: $0.type) }, source: .subquery(query),
-        isLateral: isLateral, isIsland: isIsland))
+        isLateral: isLateral, isIsland: isIsland, isMaterialized: mayAssign && query.assignsInRows))
   }
 
   /// Adds an entry for the columns of a result: see `Query.outputRelation`.

@@ -13,6 +13,8 @@ struct VariableUses {
   /// The same for a program's variables, with the place of each argument in the text.
   var passedLocals: [TypedExpression: SourceLocation] = [:]
 
+  var assigns: Bool { !assigned.isEmpty }
+
   /// Those that it only reads, and that these routines may assign.
   func changed(by routines: @autoclosure () -> Set<ObjectID>, in image: Image) -> Set<String> {
     read.isEmpty

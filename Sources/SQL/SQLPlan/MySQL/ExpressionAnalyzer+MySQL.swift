@@ -37,7 +37,8 @@ extension ExpressionAnalyzer {
       try QueryForms(analyzer: analyzer, scope: scope).checkCollation(name, of: cast)
       return nil
     case .subquery(let subquery):
-      return typing.drawingForEachRow(try ExpressionConditions(analyzer: analyzer).subquery(subquery, scope), of: scope)
+      let value = try ExpressionConditions(analyzer: analyzer).subquery(subquery, scope)
+      return typing.drawingForEachRow(value.withoutIgnoredLimit, of: scope)
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }
     case .function(let call) where call.name.count == 1: return try mysqlCall(call, scope)

@@ -147,6 +147,16 @@ extension FunctionCall {
 }
 
 extension TypedExpression {
+  /// MariaDB replaces `(SELECT value)` by the value unless that is a column, and so ignores LIMIT and OFFSET.
+  var withoutIgnoredLimit: TypedExpression {
+    guard case .subquery(var subquery) = self, subquery.kind == .scalar, case .select(let select) = subquery.query.body,
+      select.from.isEmpty, select.condition == nil, select.having == nil, !select.hasAggregates, !select.hasWindows
+    else { return self }
+    if case .column = select.targets[0] { return self }
+    (subquery.query.limit, subquery.query.offset) = (nil, nil)
+    return .subquery(subquery)
+  }
+
   /// For `@v := value` in the select list: the value. A sort by it must not assign the variable ahead of the other columns.
   func assignedValue(in targets: [TypedExpression]) -> TypedExpression? {
     guard case .call(let call) = self, call.signature.name == "_assign", !call.isRoutine, targets.contains(self),

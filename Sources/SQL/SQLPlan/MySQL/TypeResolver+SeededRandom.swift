@@ -19,7 +19,7 @@ extension TypeResolver {
     return .call(.init(signature: .seededRandom, arguments: key + [try converted(seed, to: .int8)], type: .float8))
   }
 
-  /// MariaDB runs a subquery with RAND or UUID for each row of the outer query. A condition on that row has the same effect here.
+  /// MariaDB runs a subquery with RAND, UUID or a changing variable for each outer row. A condition on that row has the same effect here.
   func drawingForEachRow(_ value: TypedExpression, of scope: Scope) -> TypedExpression {
     guard case .subquery(var subquery) = value, subquery.kind == .scalar || subquery.kind == .exists,
       let column = scope.items.last(where: { !$0.columns.isEmpty })?.columns[0].expression, draws(subquery.query)
@@ -51,7 +51,7 @@ extension TypeResolver {
     return query.ownExpressions.contains {
       $0.contains(intoQueries: false) { part in
         switch part {
-        case .call(let call): ["rand", "random", "gen_random_uuid"].contains(call.signature.name)
+        case .call(let call): call.signature.repeatsItsSubquery(analyzer)
         case .subquery(let inner): draws(inner.query)
         default: false
         }
@@ -64,6 +64,12 @@ extension FunctionSignature {
   fileprivate static let seededRandom = FunctionSignature(
     kind: .function, name: "rand", argumentTypes: [], resultType: .float8, isStrict: false, volatility: .volatile,
     implementation: .sqlite("mysql_rand"))
+
+  /// With a variable, it depends on MySQL's plan how often the subquery of a condition runs.
+  fileprivate func repeatsItsSubquery(_ analyzer: Analyzer) -> Bool {
+    guard name == "_variable" || name == "_assign" else { return ["rand", "random", "gen_random_uuid"].contains(name) }
+    return [.select, .updateSource, .aggregateArgument].contains(analyzer.clause) && !analyzer.changing.appliesEverywhere
+  }
 }
 
 extension TypedExpression {

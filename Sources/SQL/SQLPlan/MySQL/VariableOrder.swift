@@ -7,28 +7,54 @@ struct VariableOrder: AnalyzerPart {
 
   /// The columns whose values use variables, as they are written; none if a plan's own order gives the same.
   func columns(_ written: some Sequence<Int>, value: (Int) -> TypedExpression?) -> [Int] {
-    guard !analyzer.variableUses.assigned.isEmpty else { return [] }
+    guard analyzer.variableUses.assigns else { return [] }
     let columns = written.filter { value($0)?.usesVariable == true }.withoutRepeats
     // A value that another column copies would be computed before the sort.
     return columns != columns.sorted() || !TypedExpression.sharedSites(columns.compactMap(value)).isEmpty ? columns : []
   }
 
-  /// In MySQL, a key that reads a variable sees what the select list has assigned for the row that its plan has read before.
-  func warn(ofOrder order: [SortKey], groups: [TypedExpression], beside targets: [TypedExpression]) {
-    guard !analyzer.variableUses.assigned.isEmpty else { return }
-    func assigns(_ value: TypedExpression, _ name: TypedExpression) -> Bool {
-      value.contains { $0.operands(of: "_assign")?.dropFirst().first == name }
-    }
-    let isOpen = (order.map(\.expression) + groups).contains { key in
-      key.contains { part in
-        guard let name = part.operands(of: "_variable")?.dropFirst().first else { return false }
-        return !assigns(key, name) && targets.contains { assigns($0, name) }
+  /// MySQL computes the select list for the first row of each group, so an assignment there decides the groups of later rows.
+  private func check(groups: [TypedExpression], beside targets: [TypedExpression]) throws(SQLError) {
+    let assigned = Set(targets.flatMap(\.variablesAssignedByRow)).subtracting(groups.flatMap(\.variablesAssignedByRow))
+    guard let name = assigned.intersection(groups.flatMap(\.readVariables)).min() else { return }
+    throw SQLError(
+      .featureNotSupported, "GROUP BY cannot read \"\(name)\" while the select list assigns it",
+      hint: "Assign it in a subquery, and group by that column.")
+  }
+
+  /// If a sort key shares a variable with the select list, MySQL computes whole rows before it sorts them.
+  ///
+  /// - Parameter written: the SELECT before ROLLUP is expanded.
+  func sorted(_ query: Query, written: Select) throws(SQLError) -> Query {
+    guard analyzer.variableUses.assigns, case .select(let select) = query.body else { return query }
+    try check(groups: written.groupBy, beside: written.targets)
+    let sharesVariable = query.orderBy.map(\.expression).filter { !select.groupBy.contains($0) }.contains { key in
+      let assigned = select.targets.contains(key) ? key.variablesAssignedByRow : []
+      return select.targets.contains { target in
+        Set(target.volatileSites).isDisjoint(with: key.volatileSites) && target != key
+          && !(target.variablesAssignedByRow.isDisjoint(with: key.readVariables) && assigned.isDisjoint(with: target.readVariables))
       }
     }
-    let warning = SQLError(
-      mysql: 1287,
-      "ORDER BY and GROUP BY do not see what the select list assigns to a variable. Assign it in a subquery")
-    if isOpen, !analyzer.warnings.contains(warning) { analyzer.warnings.append(warning) }
+    return sharesVariable && !select.from.isEmpty ? sortingComputedRows(of: query, select) : query
+  }
+
+  private func sortingComputedRows(of query: Query, _ select: Select) -> Query {
+    // Keys that are not in the select list are computed before it.
+    let hidden = query.orderBy.map(\.expression).filter { !select.targets.contains($0) }
+    let values = hidden + select.targets
+    var rows = select
+    (rows.targets, rows.distinct) = (hidden.map(\.withOwnSites) + select.targets, .no)
+    let relation = analyzer.rangeTable.add(Query(rows), name: "")
+    let columns = values.enumerated().map { TypedExpression.column(relation: relation, index: $0, $1.type) }
+    var outer = Select(distinct: select.distinct, targets: Array(columns[hidden.count...]), from: [.relation(relation)])
+    if case .on = outer.distinct { outer.distinct = .on(outer.targets) }
+    var result = query.with(outer)
+    result.orderBy = query.orderBy.map { key in
+      // Two reads of a variable are equal expressions, but an alias names one of them.
+      let equal = values.indices.filter { values[$0] == key.expression }
+      return key.by(columns[equal.first { values[$0].volatileSites == key.expression.volatileSites } ?? equal[0]])
+    }
+    return result
   }
 
   /// Moves the written columns of VALUES to the front.
@@ -40,5 +66,39 @@ struct VariableOrder: AnalyzerPart {
     for (column, slot) in slots.enumerated() {
       if case .source(let index) = slot, let place = order.firstIndex(of: index) { slots[column] = .source(place) }
     }
+  }
+}
+
+extension TypedExpression {
+  fileprivate var readVariables: Set<String> { variables { $0.operands(of: "_variable") } }
+
+  /// Without the assignments of aggregates, which MySQL makes after the sort.
+  fileprivate var variablesAssignedByRow: Set<String> { variables { $0.hasAggregate ? nil : $0.operands(of: "_assign") } }
+
+  private func variables(_ operands: (TypedExpression) -> [TypedExpression]?) -> Set<String> {
+    var names: Set<String> = []
+    visit { if let name = operands($0)?.dropFirst().first?.literal?.textValue { names.insert(name) } }
+    return names
+  }
+
+  /// A copy that reads and assigns its variables again; see `CallSite`.
+  fileprivate var withOwnSites: TypedExpression {
+    guard usesVariable else { return self }
+    switch mapChildren(\.withOwnSites) {
+    case .call(let call):
+      return .call(.init(signature: call.signature, arguments: call.arguments, type: call.type, declared: call.declared))
+    case .subquery(let inner): return .subquery(.init(kind: inner.kind, query: inner.query, isVolatile: inner.isVolatile))
+    case let other: return other
+    }
+  }
+}
+
+extension Query {
+  /// Whether it assigns variables for several rows. In FROM, MySQL computes all of them before the outer query reads the first.
+  var assignsInRows: Bool {
+    if case .select(let select) = body, select.from.isEmpty { return false }
+    var found = false
+    visit { if $0.operands(of: "_assign") != nil { found = true } }
+    return found
   }
 }

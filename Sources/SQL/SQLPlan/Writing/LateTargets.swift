@@ -27,11 +27,11 @@ struct LateTargets {
     case .on(let distinct) where !keys.isEmpty: keys += distinct
     default: return nil
     }
-    guard select.targets.contains(where: { !keys.contains($0) && $0.computes(\.dependsOnOrder) }) else { return nil }
+    guard select.targets.contains(where: { !keys.contains($0) && $0.needsSortedRows }) else { return nil }
     let own = Set(select.from.flatMap(\.relations))
     for target in select.targets {
       let isVolatile = target.admitsEarlySubqueries && !target.volatileSites.isEmpty
-      guard !keys.contains(target), isVolatile || target.computes(\.dependsOnOrder) else {
+      guard !keys.contains(target), isVolatile || target.needsSortedRows else {
         places.append(add(target))
         continue
       }
@@ -115,7 +115,10 @@ extension TypedExpression {
     }
   }
 
-  fileprivate var dependsOnOrder: Bool { isSequenceCall || isVolatileRoutine || hasSessionEffect }
+  /// Variables also count within subqueries, unless `checkLateQueries` might refuse those.
+  fileprivate var needsSortedRows: Bool { computes(\.dependsOnOrder) || usesVariable && !hasAggregate }
+
+  private var dependsOnOrder: Bool { isSequenceCall || isVolatileRoutine || hasSessionEffect }
 
   private var hasSessionEffect: Bool {
     if case .subquery = self { return contains { $0.operands(of: ExpressionConditions.lateCheck) != nil } }

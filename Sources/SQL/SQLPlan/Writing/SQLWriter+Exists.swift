@@ -20,6 +20,8 @@ extension SQLWriter {
         inner.append(conjunct)
       } else {
         tests.append("\(try expression(conjunct)) IS 1")
+        // Without it, SQLite would run the volatile rest only once.
+        if condition.isVolatile { inner.append(conjunct) }
       }
     }
     guard !tests.isEmpty else { return "EXISTS (\(try self.query(query)))" }

@@ -46,7 +46,7 @@ extension SQLWriter {
       return "(\(try table.isRecursive ? queryInPlace(query, isRecursive: true) : self.query(query)))"
     }
     // SQLite stores a table that is named twice. One that only the main FROM names is read as far as it is needed.
-    if case .select(let select) = query.body {
+    if case .select(let select) = query.body, !table.query.assignsInRows {
       for id in select.from.flatMap(\.relations) {
         if case .commonTable(table.id) = rangeTable[id].source { return "(\(try self.query(table.query.fenced)))" }
       }

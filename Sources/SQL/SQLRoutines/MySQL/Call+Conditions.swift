@@ -9,6 +9,7 @@ extension Call {
     var savepoint = !mysql.isTopLevel && mayWrite(action) ? try setSavepoint() : nil
     let watchesWarnings = mayHandleWarning(of: action)
     if watchesWarnings { try ask(.valueWarnings(clears: true)) }
+    if case .leave = action {} else { mysql.unhandledWarnings = [] }
     let jump: Jump?
     do {
       jump = try insertRowByRow(action, &savepoint) ? nil : run(action)
@@ -22,6 +23,7 @@ extension Call {
       mysql.isFailing = true
       throw error
     }
+    if case .loop = action, jump == nil { mysql.unhandledWarnings = [] }
     guard watchesWarnings, jump == nil else { return jump }
     return try handleWarnings()
   }
@@ -38,14 +40,16 @@ extension Call {
     return result.scalar == .boolean(true)
   }
 
+  private func handleWarnings() throws(SQLError) -> Jump? { try handle(ask(.valueWarnings(clears: false)).conditions) }
+
   /// The last warning that has a handler decides.
-  private func handleWarnings() throws(SQLError) -> Jump? {
-    let warnings = try ask(.valueWarnings(clears: false)).conditions
+  func handle(_ warnings: [SQLError]) throws(SQLError) -> Jump? {
     for warning in warnings.reversed() {
       guard let (level, handler) = handler(for: warning, isWarning: true) else { continue }
       try ask(.dropConditions)
       return try run(handler, at: level, for: warning, among: warnings)
     }
+    if mysql.isGuarded { mysql.unhandledWarnings += warnings }
     return nil
   }
 
@@ -53,10 +57,11 @@ extension Call {
   private func mayHandleWarning(of action: Program.Action) -> Bool {
     switch action {
     case .mysql(.run(let sql, _)) where sql.tree.writtenRelation != nil:
-      return mysql.handlers.joined().flatMap(\.conditions).contains {
+      return (mysql.callerHandlers + mysql.handlers.joined()).flatMap(\.conditions).contains {
         ![.notFound, .exception, .state("02000")].contains($0)
       }
-    case .mysql(.run), .mysql(.set), .mysql(.fetch): return handlesValueWarnings
+    case .mysql(.run), .mysql(.set), .mysql(.fetch):
+      return handlesValueWarnings || mysql.callerHandlers.contains(where: \.takesValueWarnings)
     default: return false
     }
   }
@@ -71,13 +76,14 @@ extension Call {
     MySQLError(error, database: interpreter.planner.image.schemas[routine.function.schemaID]?.name ?? "")
   }
 
-  /// Of the innermost block that has one: for the number, else for the SQLSTATE, else for its class.
+  /// Of the innermost block that has one: for the number, else for the SQLSTATE, else the first for one of its classes.
   func handler(for error: SQLError, isWarning: Bool) -> (level: Int, handler: Program.Handler)? {
     let seen = worded(error)
-    let kind: Program.Condition = seen.sqlState.hasPrefix("02") ? .notFound : isWarning ? .warning : .exception
+    var classes: Set<Program.Condition> = seen.sqlState.hasPrefix("02") ? [.notFound] : isWarning ? [] : [.exception]
+    if isWarning { classes.insert(.warning) }
     for level in mysql.handlers.indices.reversed() {
-      for condition in [.number(seen.number), .state(seen.sqlState), kind] {
-        if let found = mysql.handlers[level].first(where: { $0.conditions.contains(condition) }) {
+      for conditions in [[.number(seen.number)], [.state(seen.sqlState)], classes] {
+        if let found = mysql.handlers[level].first(where: { !conditions.isDisjoint(with: $0.conditions) }) {
           return (level, found)
         }
       }
@@ -105,6 +111,7 @@ extension Call {
       return try run(handler, at: level, for: warning)
     }
     if !mysql.isTopLevel || caught != nil { mysql.conditions = [warning] }
+    mysql.unhandledWarnings = [warning]
     try ask(.notice(level: "warning", warning))
     return nil
   }

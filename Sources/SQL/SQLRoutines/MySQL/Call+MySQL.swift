@@ -16,6 +16,10 @@ struct MySQLState {
   var nulledColumns: Set<Int> = []
   /// For each open block, from the outermost.
   var handlers: [[Program.Handler]] = []
+  /// Those of the programs that wait for this procedure in CALL.
+  var callerHandlers: [Program.Handler] = []
+  /// The warnings of the last statement, if no handler has taken them. A procedure passes them to its caller.
+  var unhandledWarnings: [SQLError] = []
   /// Whether this call or one that waits for it has a handler.
   var isGuarded = false
   /// Set once an error has found no handler, so that none sees it on its way out.
@@ -124,7 +128,7 @@ extension Call {
       returned = if let fit = routine.resultFit { try fitted(value, from: source, fit) } else { value }
       return .return
     case .run(let sql, let targets): return try run(sql, into: targets)
-    case .call(let name, let arguments): try call(name, arguments)
+    case .call(let name, let arguments): return try handle(call(name, arguments))
     case .other(let text, let names):
       guard mysql.isTopLevel else {
         throw SQLError(
@@ -282,8 +286,9 @@ extension Call {
   /// With the highest `max_sp_recursion_depth`, only `Interpreter.maximumDepth` applies.
   private static let unlimitedRecursion = 255
 
+  /// Returns the procedure's unhandled warnings.
   private func call(_ name: QualifiedName, _ arguments: [(value: Program.SQL, target: Program.Target?)])
-    throws(SQLError)
+    throws(SQLError) -> [SQLError]
   {
     let function = try procedure(name)
     guard arguments.count == function.arguments.count else {
@@ -310,6 +315,7 @@ extension Call {
     callee.variables.replaceSubrange(values.indices, with: values)
     callee.mysql.isTopLevel = mysql.isTopLevel
     if mysql.isTopLevel { callee.mysql.role = function.isSecurityDefiner ? function.ownerID : mysql.role }
+    callee.mysql.callerHandlers = mysql.callerHandlers + mysql.handlers.joined()
     _ = try callee.run()
     rowCount = callee.rowCount
     for (place, parameter) in function.arguments.enumerated() where parameter.isOutput {
@@ -321,6 +327,7 @@ extension Call {
         try store(value, from: declared, in: target)
       }
     }
+    return callee.mysql.unhandledWarnings
   }
 
   private func checkRecursion(of procedure: FunctionDefinition) throws(SQLError) {

@@ -113,7 +113,7 @@ SELECT @last AS earlier, @last := points AS latest FROM score ORDER BY latest DE
 --> 30 | 20
 --> 20 | 10
 --> 10 | 5
--- differs: MariaDB's plan also assigns while it sorts, so its first row shows the last scanned value
+-- differs: this plan of MariaDB also assigns while it sorts; with an index and SQL_BUFFER_RESULT it gives Kunlog's answer
 --< [earlier int | latest int]
 --< 0 | 50
 --< 50 | 30

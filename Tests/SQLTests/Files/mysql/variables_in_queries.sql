@@ -1,0 +1,124 @@
+-- unpartitioned: the answers depend on the order of the scan
+CREATE TABLE item (id int PRIMARY KEY, v int, mark int);
+--> OK
+CREATE TABLE other (id int PRIMARY KEY, w int);
+--> OK
+INSERT INTO item VALUES (1, 30, 0), (2, 10, 0), (3, 10, 0), (4, 20, 0);
+--> OK, 4 affected
+INSERT INTO other SELECT id, v FROM item;
+--> OK, 4 affected
+
+-- If a sort key shares a variable with the select list, whole rows are computed before the sort.
+SET @n = 0, @last = 0;
+--> OK
+SELECT id, @n := v AS a FROM item ORDER BY @n, id;
+--> [id int | a int]
+--> 1 | 30
+--> 3 | 10
+--> 4 | 20
+--> 2 | 10
+SELECT id, @n := v AS a, @n * 2 AS b FROM item ORDER BY b, id LIMIT 2;
+--> [id int | a int | b int]
+--> 2 | 10 | 20
+--> 3 | 10 | 20
+SELECT id, @n AS old, @n := v AS a, @n AS new FROM item ORDER BY new, id;
+--> [id int | old int | a int | new int]
+--> 2 | 30 | 10 | 10
+--> 3 | 10 | 10 | 10
+--> 4 | 10 | 20 | 20
+--> 1 | 20 | 30 | 30
+SELECT id, @n := v AS a, @n * 2 AS b FROM item ORDER BY -b, id;
+--> [id int | a int | b int]
+--> 2 | 10 | 20
+--> 1 | 30 | 60
+--> 3 | 10 | 20
+--> 4 | 20 | 40
+SELECT id, @n := if(@last = v, @n + 1, 1) AS a, @last := v AS b FROM item ORDER BY a DESC, id;
+--> [id int | a int | b int]
+--> 3 | 2 | 10
+--> 1 | 1 | 30
+--> 2 | 1 | 10
+--> 4 | 1 | 20
+SELECT id, @n := @n + 1 AS a, @n * 2 AS b FROM item ORDER BY a DESC;
+--> [id int | a int | b int]
+--> 4 | 5 | 10
+--> 3 | 4 | 8
+--> 2 | 3 | 6
+--> 1 | 2 | 4
+SELECT DISTINCT @n := w AS a, @n * 2 AS b FROM other ORDER BY b;
+--> [a int | b int]
+--> 10 | 20
+--> 20 | 40
+--> 30 | 60
+SELECT @n := w AS a, @n * 2 AS b, count(*) AS c FROM other GROUP BY w ORDER BY b DESC;
+--> [a int | b int | c int]
+--> 30 | 60 | 1
+--> 20 | 40 | 1
+--> 10 | 20 | 2
+SELECT @n := w AS a, @n * 2 AS b FROM other GROUP BY a, b;
+--> [a int | b int]
+--> 10 | 20
+--> 20 | 40
+--> 30 | 60
+SET @n = 0;
+--> OK
+SELECT @n := v AS a, count(*) AS b FROM item GROUP BY @n;
+--> [a int | b int]
+--> 10 | 1
+--> 10 | 2
+--> 30 | 1
+-- differs: a row's group would depend on the groups before it, so it is refused
+--< ERROR 1235 42000: GROUP BY cannot read "@n" while the select list assigns it. Assign it in a subquery, and group by that column.
+
+-- A subquery in FROM has assigned for all its rows before the outer query reads the variable.
+SET @n = -1;
+--> OK
+SELECT avg(w) AS median FROM (SELECT w, @n := @n + 1 AS r FROM other ORDER BY w) d WHERE r IN (floor(@n / 2), ceil(@n / 2));
+--> [median decimal]
+--> 15.0000
+SET @n = 0;
+--> OK
+WITH d AS (SELECT @n := @n + 1 AS r FROM other) SELECT r, @n AS total FROM d;
+--> [r int | total int]
+--> 1 | 4
+--> 2 | 4
+--> 3 | 4
+--> 4 | 4
+SET @n = 0;
+--> OK
+SELECT id, (SELECT max(w) FROM (SELECT w, @n := @n + 1 AS r FROM other ORDER BY w) d WHERE r = @n - 1) AS a FROM item;
+--> [id int | a int]
+--> 1 | 20
+--> 2 | 20
+--> 3 | 20
+--> 4 | 20
+
+-- A subquery in the select list or in SET runs for each row.
+SELECT @n := id AS a, (SELECT w FROM other WHERE id = @n) AS b, EXISTS (SELECT 1 FROM other WHERE id = @n + 2) AS c FROM item;
+--> [a int | b int | c int]
+--> 1 | 30 | 1
+--> 2 | 10 | 1
+--> 3 | 10 | 0
+--> 4 | 20 | 0
+SELECT (SELECT @n := w FROM other WHERE id = item.id) AS a, @n AS b FROM item ORDER BY id DESC;
+--> [a int | b int]
+--> 20 | 20
+--> 10 | 10
+--> 10 | 10
+--> 30 | 30
+SET @n = 0;
+--> OK
+UPDATE item SET mark = (SELECT @n := @n + 1) ORDER BY v, id;
+--> OK, 4 affected
+SELECT id, mark FROM item;
+--> [id int | mark int]
+--> 1 | 4
+--> 2 | 1
+--> 3 | 2
+--> 4 | 3
+
+-- A subquery that is only a value ignores LIMIT.
+SELECT (SELECT 1 LIMIT 0) a, (SELECT id + 1 LIMIT 1, 1) b, (SELECT id LIMIT 0) c, (SELECT count(*) LIMIT 0) d, EXISTS (SELECT 1 LIMIT 0) e
+  FROM item WHERE id = 1;
+--> [a int | b int | c | d | e int]
+--> 1 | 2 | NULL | NULL | 0
