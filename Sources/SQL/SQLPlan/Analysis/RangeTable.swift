@@ -84,7 +84,9 @@ struct RangeTable {
   /// Adds a query, with its columns.
   ///
   /// - Parameter mayAssign: whether `Query.assignsInRows` applies to it.
-  mutating func add(_ query: Query, name: String, isLateral: Bool = false, isIsland: Bool = false, mayAssign: Bool = false) -> Int {
+  mutating func add(
+    _ query: Query, name: String, isLateral: Bool = false, isIsland: Bool = false, mayAssign: Bool = false
+  ) -> Int {
     add(
       Entry(
         name: name, columns: query.columns.map { Column(name: $0.name, type: $0.type) }, source: .subquery(query),

@@ -68,7 +68,8 @@ extension FunctionSignature {
   /// With a variable, it depends on MySQL's plan how often the subquery of a condition runs.
   fileprivate func repeatsItsSubquery(_ analyzer: Analyzer) -> Bool {
     guard name == "_variable" || name == "_assign" else { return ["rand", "random", "gen_random_uuid"].contains(name) }
-    return [.select, .updateSource, .aggregateArgument].contains(analyzer.clause) && !analyzer.changing.appliesEverywhere
+    return [.select, .updateSource, .aggregateArgument].contains(analyzer.clause)
+      && !analyzer.changing.appliesEverywhere
   }
 }
 

@@ -32,7 +32,8 @@ struct VariableOrder: AnalyzerPart {
       let assigned = select.targets.contains(key) ? key.variablesAssignedByRow : []
       return select.targets.contains { target in
         Set(target.volatileSites).isDisjoint(with: key.volatileSites) && target != key
-          && !(target.variablesAssignedByRow.isDisjoint(with: key.readVariables) && assigned.isDisjoint(with: target.readVariables))
+          && !(target.variablesAssignedByRow.isDisjoint(with: key.readVariables)
+            && assigned.isDisjoint(with: target.readVariables))
       }
     }
     return sharesVariable && !select.from.isEmpty ? sortingComputedRows(of: query, select) : query
@@ -73,7 +74,9 @@ extension TypedExpression {
   fileprivate var readVariables: Set<String> { variables { $0.operands(of: "_variable") } }
 
   /// Without the assignments of aggregates, which MySQL makes after the sort.
-  fileprivate var variablesAssignedByRow: Set<String> { variables { $0.hasAggregate ? nil : $0.operands(of: "_assign") } }
+  fileprivate var variablesAssignedByRow: Set<String> {
+    variables { $0.hasAggregate ? nil : $0.operands(of: "_assign") }
+  }
 
   private func variables(_ operands: (TypedExpression) -> [TypedExpression]?) -> Set<String> {
     var names: Set<String> = []
@@ -86,8 +89,10 @@ extension TypedExpression {
     guard usesVariable else { return self }
     switch mapChildren(\.withOwnSites) {
     case .call(let call):
-      return .call(.init(signature: call.signature, arguments: call.arguments, type: call.type, declared: call.declared))
-    case .subquery(let inner): return .subquery(.init(kind: inner.kind, query: inner.query, isVolatile: inner.isVolatile))
+      return .call(
+        .init(signature: call.signature, arguments: call.arguments, type: call.type, declared: call.declared))
+    case .subquery(let inner):
+      return .subquery(.init(kind: inner.kind, query: inner.query, isVolatile: inner.isVolatile))
     case let other: return other
     }
   }
