@@ -342,7 +342,8 @@ let package = Package(
         target(
           "Cursors",
           [
-            "EventLoop", "Metadata", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCore",
+            "CatalogAccess", "EventLoop", "Metadata", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
+            "SessionCore",
             "SessionModel",
           ], optimizedForSize),
         target(

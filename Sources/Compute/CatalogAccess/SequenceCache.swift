@@ -46,7 +46,14 @@ package final class SequenceCache {
       move(by: count)
     }
 
-    mutating func move(by count: Int64) {
+    mutating func giveBack(above kept: Int64?, for claim: Claim) -> Int64 {
+      guard var count = uses.first(where: { $0.claim == claim })?.count else { return 0 }
+      if let kept { count = increment == 1 ? max(0, min(count, next &- 1 &- kept)) : 0 }
+      move(by: -count)
+      return count
+    }
+
+    private mutating func move(by count: Int64) {
       (next, remaining) = (next &+ count &* increment, remaining - count)
       for place in uses.indices { uses[place].count = max(0, uses[place].count &+ count) }
     }
@@ -164,18 +171,11 @@ package final class SequenceCache {
 
   /// Hands out the claim's taken and skipped values again, except those before a use by others. No row may keep one of them.
   ///
-  /// - Parameter kept: the highest value of an AUTO_INCREMENT counter that stays used; nil for all values of all sequences.
+  /// - Parameter kept: the highest value of an AUTO_INCREMENT counter that stays used.
   /// - Returns: their number.
   @discardableResult
-  package func giveBack(_ claim: Claim, above kept: (value: Int64, of: ObjectID)? = nil) -> Int64 {
-    var total: Int64 = 0
-    for id in kept.map({ [$0.of] }) ?? Array(ranges.keys) where waiting[id] == nil {
-      guard let range = ranges[id], var count = range.uses.first(where: { $0.claim == claim })?.count else { continue }
-      if let kept { count = range.increment == 1 ? max(0, min(count, range.next &- 1 &- kept.value)) : 0 }
-      ranges[id]?.move(by: -count)
-      total &+= count
-    }
-    return total
+  package func giveBack(_ id: ObjectID, above kept: Int64? = nil, for claim: Claim) -> Int64 {
+    waiting[id] == nil ? ranges[id]?.giveBack(above: kept, for: claim) ?? 0 : 0
   }
 
   /// Identifies the outage of the log during which values come from expired ranges; nil if there is none.

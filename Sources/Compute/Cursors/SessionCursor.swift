@@ -1,3 +1,4 @@
+import CatalogAccess
 import EventLoop
 import Metadata
 import RowStreams
@@ -43,6 +44,8 @@ package final class SessionCursor {
   private var source: (any BatchSource)?
   /// What the query holds; it lasts longer than the statement that declares the cursor.
   private let scope: StatementScope
+  /// Only the work that has opened the cursor can give back the values of sequences in its rows: undoing a FETCH keeps the rows.
+  private let claims: [SequenceCache.Claim]
 
   /// 0 before the first row; n on row n; one more than there are rows after the last.
   private var place = 0
@@ -67,6 +70,7 @@ package final class SessionCursor {
     savepoint = session.savepointNumber
     kept = RowStore(columnCount: columns.count, session)
     roomBytes = declaration.isScroll.map { $0 ? .max : -1 } ?? session.settings.bytes("work_mem")
+    claims = session.sequenceClaims
   }
 
   /// Whether reading it may call volatile functions, or send requests of the transaction.
@@ -242,6 +246,11 @@ package final class SessionCursor {
   }
 
   private func next(of source: any BatchSource, wanted: Int) async throws(SQLError) -> RowBatch? {
+    let fetching = session?.sequenceClaims ?? []
+    if let session {
+      session.sequenceClaims = fetching.map { claims.contains($0) ? $0 : session.services.sequences.newClaim() }
+    }
+    defer { session?.sequenceClaims = fetching }
     if let locked = source as? any WatchedRows { return try await locked.next(atMost: wanted, scope) }
     guard scope.isComputedByFetch, let local = source as? LocalSource, let session else {
       return try await source.next()

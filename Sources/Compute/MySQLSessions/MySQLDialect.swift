@@ -37,7 +37,12 @@ struct MySQLDialect: Dialect {
 
   func saveVariables() -> @LoopActor () -> Void {
     guard let backend else { return {} }
-    return { [values = backend.variables.values, names = backend.locks.names] in
+    return {
+      [
+        values = backend.variables.values, names = backend.locks.names,
+        ids = (backend.variables.lastInsertID, backend.completion.insertID)
+      ] in
+      (backend.variables.lastInsertID, backend.completion.insertID) = ids
       (backend.variables.values, backend.locks.names) = (values, names)
     }
   }

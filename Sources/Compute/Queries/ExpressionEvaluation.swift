@@ -147,10 +147,10 @@ package final class ExpressionEvaluation {
   package func nextValue(_ id: ObjectID, demand: Int64 = 1) async throws(SQLError) -> Int64 {
     try admission.checkNextValue(id)
     let value: Int64
-    if let cached = session.services.sequences.cached(id, for: session.sequenceClaims) {
+    if let cached = session.services.sequences.cached(id, for: session.claims(on: id)) {
       value = cached
     } else {
-      let (sequences, user, claims) = (session.services.sequences, session.principal, session.sequenceClaims)
+      let (sequences, user, claims) = (session.services.sequences, session.principal, session.claims(on: id))
       value = try await session.waiting { () throws(SQLError) in
         try await sequences.next(id, principal: user, demand: demand, for: claims)
       }

@@ -162,12 +162,17 @@ package final class StatementRunner {
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
     _ options: Options, restartsTransaction: Bool
   ) async throws(SQLError) -> Outcome {
-    let effects = LastingEffects(session)
-    defer { effects.end() }
+    // Values that were drawn earlier, for parameters or by an outer statement, stay used.
+    let effects = session.claimedSequences.isEmpty ? nil : LastingEffects(session)
+    defer { effects?.end() }
+    let notices = session.routines.notices
     var isRepeated = false
     return try await transactions.withReplanning(scope, restartsTransaction: restartsTransaction) {
       () throws(AttemptFailure) in
-      if exchange(&isRepeated, with: true) { effects.giveBackValues() }
+      // A notice may have told the client a value.
+      if exchange(&isRepeated, with: true), session.routines.notices == notices {
+        if let effects { effects.giveBackValues() } else { session.giveBackStatementValues() }
+      }
       // The plan may depend on the snapshot, and the need for a snapshot on the plan.
       try await transactions.takeSnapshot(scope)
       let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in

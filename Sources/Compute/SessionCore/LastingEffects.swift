@@ -25,7 +25,7 @@ package struct LastingEffects {
   @discardableResult
   package func giveBackValues() -> Bool {
     let used = exchange(&session.sequences, with: sequences)
-    return session.services.sequences.giveBack(claim) >= used.changeCount - sequences.changeCount
+    return session.giveBackValues(of: claim) >= used.changeCount - sequences.changeCount
   }
 
   /// Warns if the next run will repeat an effect.

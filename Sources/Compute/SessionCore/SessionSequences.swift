@@ -6,9 +6,9 @@ import SessionModel
 /// The sequence values that a session was given.
 package struct SessionSequences {
   /// The last value of each sequence, for currval.
-  package private(set) var values: [ObjectID: Int64] = [:]
+  package fileprivate(set) var values: [ObjectID: Int64] = [:]
   /// The sequence that nextval used last, for lastval.
-  package private(set) var last: ObjectID?
+  package fileprivate(set) var last: ObjectID?
   /// The first value of AUTO_INCREMENT that the running statement has generated.
   package var firstOfStatement: Int64?
   /// The last value that the running statement has named for an AUTO_INCREMENT column.
@@ -40,9 +40,24 @@ package struct SessionSequences {
 }
 
 extension SessionState {
+  /// The claims for which the caller is about to take or skip values of this sequence.
+  package func claims(on id: ObjectID) -> [SequenceCache.Claim] {
+    if !claimedSequences.contains(where: { $0.id == id }) {
+      claimedSequences.append((id, sequences.values[id], sequences.last))
+    }
+    return sequenceClaims
+  }
+
+  /// Returns the number of values.
+  @discardableResult
+  func giveBackValues(of claim: SequenceCache.Claim) -> Int64 {
+    claimedSequences.reduce(0) { $0 &+ services.sequences.giveBack($1.id, for: claim) }
+  }
+
   /// Lets the next run of the client's statement draw the same values. The first run must have been undone.
   package func giveBackStatementValues() {
-    services.sequences.giveBack(sequenceClaims[0])
+    giveBackValues(of: sequenceClaims[0])
+    for (id, value, last) in claimedSequences.reversed() { (sequences.values[id], sequences.last) = (value, last) }
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
   }
 

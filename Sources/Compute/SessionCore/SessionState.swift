@@ -122,7 +122,9 @@ package final class SessionState: CatalogUser {
 
   package var sequences = SessionSequences()
   /// The claim of the client's statement, followed by those of `LastingEffects`.
-  package internal(set) var sequenceClaims: [SequenceCache.Claim]
+  package var sequenceClaims: [SequenceCache.Claim]
+  /// The sequences that the client's statement has used, with the state of currval and lastval before the first use.
+  package internal(set) var claimedSequences: [(id: ObjectID, value: Int64?, last: ObjectID?)] = []
   package var activity = SessionActivity()
   /// The scope of the running statement.
   package var scope: StatementScope?
@@ -186,6 +188,7 @@ package final class SessionState: CatalogUser {
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
     sequenceClaims[0] = services.sequences.newClaim()
+    if !claimedSequences.isEmpty { claimedSequences.removeAll(keepingCapacity: true) }
     commitProgress = .notSent
   }
 

@@ -15,7 +15,7 @@ extension WriteExecution {
     let (id, column, reserved) = (automatic.sequence, automatic.column, reservations[automatic.sequence])
     reserved?.forgetRows()
     reserved?.tableID = automatic.check?.tableID
-    let claims = claims(with: reserved)
+    let claims = claims(on: id, with: reserved)
     var start = 0
     while start < rows.count {
       let isOpen = automatic.needsValue(rows[start])
@@ -62,8 +62,8 @@ extension WriteExecution {
     }
   }
 
-  private func claims(with reserved: ReservedValues?) -> [SequenceCache.Claim] {
-    reserved.map { session.sequenceClaims + [$0.claim] } ?? session.sequenceClaims
+  private func claims(on id: ObjectID, with reserved: ReservedValues?) -> [SequenceCache.Claim] {
+    reserved.map { session.claims(on: id) + [$0.claim] } ?? session.claims(on: id)
   }
 
   /// Begins the `ReservedValues` of a statement. Returns the argument for `endReservation`.
@@ -83,8 +83,8 @@ extension WriteExecution {
   package func endReservation(_ sequence: ObjectID?) {
     guard let sequence, let reserved = reservations.removeValue(forKey: sequence) else { return }
     let end = reserved.finish()
-    session.services.sequences.giveBack(reserved.claim, above: (end, of: sequence))
-    _ = session.services.sequences.pass(end, sequence, for: claims(with: reserved))
+    session.services.sequences.giveBack(sequence, above: end, for: reserved.claim)
+    _ = session.services.sequences.pass(end, sequence, for: claims(on: sequence, with: reserved))
     session.sequences.used(end, sequence)
     lastNumbering = Numbering(sequence: sequence, claim: reserved.claim, rows: .reserved(reserved))
   }
@@ -97,7 +97,7 @@ extension WriteExecution {
       keys.unsent = keys.unsent.filter { !run.contains($0) }
     }
     let used = reserved.noteSkipped()
-    session.services.sequences.giveBack(reserved.claim, above: (used, of: automatic.sequence))
+    session.services.sequences.giveBack(automatic.sequence, above: used, for: reserved.claim)
   }
 
   /// Does for all pieces what a tablet does for its own rows: see `InsertPlan.AutoIncrement.check`.

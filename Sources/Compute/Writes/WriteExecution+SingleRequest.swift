@@ -87,7 +87,8 @@ extension WriteExecution {
       (rows[0], sequence) = (row, isGenerated ? automatic.sequence : nil)
     }
     guard let request = request(inserting: rows, plan, parameters, routes) else { return nil }
-    let (sequences, claims) = (session.services.sequences, session.sequenceClaims)
+    guard let used = sequence ?? plan.autoIncrement?.sequence else { return request }
+    let (sequences, claims) = (session.services.sequences, session.claims(on: used))
     if let sequence, let value = sequences.take(sequence, for: claims) { session.took(value, ofSequence: sequence) }
     if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
       if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }

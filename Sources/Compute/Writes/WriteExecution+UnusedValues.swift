@@ -38,7 +38,10 @@ extension WriteExecution {
 
   /// Sets the counter back to the row at which an INSERT has failed. None of its rows may be kept.
   package func giveBackValues(after error: SQLError) {
-    if error.cause == .tableMoved, let lastNumbering { session.services.sequences.giveBack(lastNumbering.claim) }
+    if error.cause == .tableMoved, let numbering = lastNumbering, case .reserved(let reserved) = numbering.rows {
+      // The client may know a generated value, from RETURNING, LAST_INSERT_ID() or a variable.
+      session.services.sequences.giveBack(numbering.sequence, above: reserved.lastRun?.upperBound, for: numbering.claim)
+    }
     guard error.isAboutValue || [.uniqueViolation, .foreignKeyViolation].contains(error.sqlState),
       let numbering = lastNumbering, case let refused = writer.refusedRows,
       refused.map({ MySQLTable($0.table, session.image).autoIncrement?.sequence.id == numbering.sequence }) != false
@@ -48,7 +51,7 @@ extension WriteExecution {
       case .one(let leavesGap): leavesGap && !error.isAboutValue ? nil : 0
       case .reserved(let reserved): reserved.counter(after: refused, error, session.image)
       }
-    if let counter { session.services.sequences.giveBack(numbering.claim, above: (counter, of: numbering.sequence)) }
+    if let counter { session.services.sequences.giveBack(numbering.sequence, above: counter, for: numbering.claim) }
   }
 
   /// Evaluates all values of the rows. If one fails, the rows before it still advance the counter.

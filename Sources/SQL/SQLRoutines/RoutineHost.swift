@@ -28,7 +28,7 @@ package enum RoutineRequest: Sendable {
   /// The answer's count is the savepoint's number.
   case setSavepoint
   case endSavepoint(Int, keeps: Bool)
-  /// The answer's count is 1 if a write succeeds, or a query finds one row. The session's variables stay as they are.
+  /// The answer's count is 1 if a write succeeds, or a query finds one row. Its effects are undone.
   case probe(NestedStatement)
   /// Adds a row of a failing statement to `RoutineAnswer.changedRows`.
   case countChangedRow

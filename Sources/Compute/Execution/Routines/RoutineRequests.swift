@@ -41,7 +41,11 @@ struct RoutineRequests {
       }
     case .probe(let statement):
       let (start, effects) = (AttemptStart(session.state), LastingEffects(session.state))
-      defer { effects.end() }
+      let savepoint = session.transactions.setSavepoint(in: transaction)
+      defer {
+        effects.end()
+        transaction.machine.release(savepoint)
+      }
       do throws(SQLError) {
         let result = try await self.answer(.run(statement))
         answer.count = result.columns == nil ? 1 : result.count
@@ -49,6 +53,7 @@ struct RoutineRequests {
         guard error.isCatchableWithinStatement else { throw error }
       }
       session.state.routines.changedRows = answer.changedRows
+      try await session.transactions.rollBack(transaction, to: savepoint)
       try await start.restore()
       effects.giveBackValues()
     case .countChangedRow: session.state.routines.changedRows += 1

@@ -128,7 +128,7 @@ package final class ComputeSession: SessionBackend {
     var repeats =
       (transaction == nil || begun != nil && !state.isInBlock) && endsTransaction
         && ([.select, .insert, .update, .delete].contains(command.kind) || tree.runsProcedure) ? 3 : 0
-    let start = AttemptStart(state)
+    let (start, notices) = (AttemptStart(state), state.routines.notices)
     while true {
       do {
         let result = try await run(command, tree, parameters, scope, endsTransaction: endsTransaction)
@@ -145,7 +145,7 @@ package final class ComputeSession: SessionBackend {
         }
         repeats -= 1
         await transactionCommands.failed()
-        state.giveBackStatementValues()
+        if state.routines.notices == notices { state.giveBackStatementValues() }
       }
     }
   }

@@ -73,15 +73,21 @@ extension Call {
     return expression.dependencies.called.allSatisfy { interpreter.planner.image.functions[$0]?.isMySQL == true }
   }
 
-  /// Whether the failed row may not be the first one: the probe's write succeeds, or its query returns a row. The probe is undone.
+  /// Whether the failed row may not be the first one.
   private func mayHaveEarlierRows(_ action: Program.Action) throws(SQLError) -> Bool {
-    guard case .mysql(.run(let sql, _)) = action, let tree = sql.tree.probeOfEarlierRows,
-      let statement = try statements(.query(sql.variant("first row", tree))).first
-    else { return false }
-    let savepoint = try setSavepoint()
-    let succeeds = try ask(.probe(statement)).count == 1
-    try ask(.endSavepoint(savepoint.number, keeps: false))
-    return succeeds
+    guard case .mysql(.run(let sql, _)) = action, let tree = sql.tree.probeOfEarlierRows else { return false }
+    // An only row is the first one, even if a second INSERT would succeed with new values of RAND() or a sequence.
+    if case .insert(let insert) = sql.tree, case .query(var source) = insert.source {
+      source.limit = source.limit ?? .integer(2)
+      if try probe(sql.variant("source", .select(source))) { return false }
+    }
+    return try probe(sql.variant("first row", tree))
+  }
+
+  /// Whether the write succeeds, or the query returns exactly one row.
+  private func probe(_ sql: Program.SQL) throws(SQLError) -> Bool {
+    guard let statement = try statements(.query(sql)).first else { return false }
+    return try ask(.probe(statement)).count == 1
   }
 }
 

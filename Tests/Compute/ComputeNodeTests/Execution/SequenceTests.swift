@@ -3,6 +3,7 @@ import EventLoop
 import Execution
 import Metadata
 import SQLTypes
+import SessionCore
 import SessionModel
 import ShardClient
 import Testing
@@ -52,10 +53,10 @@ import Testing
     let (outer, inner, other) = (cache.newClaim(), cache.newClaim(), cache.newClaim())
     #expect(try await cache.next(id, principal: "abc", demand: 10, for: [outer]) == 1)
     #expect([[other], [outer], [outer, inner]].map { cache.take(id, for: $0) } == [2, 3, 4])
-    #expect([other, inner, outer, outer].map { cache.giveBack($0) } == [0, 1, 1, 0])
+    #expect([other, inner, outer, outer].map { cache.giveBack(id, for: $0) } == [0, 1, 1, 0])
     #expect(cache.take(id, for: [outer]) == 3)
     #expect(cache.pass(3, id, for: [other]) == nil)
-    #expect(cache.giveBack(outer) == 0)
+    #expect(cache.giveBack(id, for: outer) == 0)
   }
 
   @Test func `A statement draws the same values after a stale route`() async throws {
@@ -63,6 +64,60 @@ import Testing
     try await cluster.run("create table t (id serial primary key, n int)")
     cluster.shards.requestFault = .notSent(.staleRoute(requiredIndex: 0))
     #expect(try await cluster.query("insert into t (n) values (1), (2) returning id") == [["1"], ["2"]])
+  }
+
+  @Test(arguments: [
+    ("execute put(nextval('s'))", "2,3"),
+    ("do $$ declare n int = nextval('s'); begin insert into t values (n, nextval('s')); end $$", "2,3"),
+    ("select nextval('s'); insert into t values (0, nextval('s'))", "0,3"),
+    ("do $$ declare n int = currval('s'); begin insert into t values (n, nextval('s')); end $$", "1,2"),
+    ("insert into t values (0, told())", "0,3"),
+  ])
+  func `A stale route gives back no value that is known outside of the attempt`(sql: String, row: String) async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence s; create table t (a int, b int) with (shard = 1)")
+    try await cluster.run(
+      """
+      create function told() returns int language plpgsql
+      as $$ declare n int = nextval('s'); begin raise notice '%', n; return n; end $$
+      """)
+    try await cluster.run("select nextval('s'); prepare put(int) as insert into t values ($1, nextval('s'))")
+    cluster.shards.staleShard = ShardID(rawValue: 1)
+    try await cluster.run(sql)
+    #expect(cluster.shards.staleShard == nil)
+    #expect(try await cluster.query("select a || ',' || b from t") == [[row]])
+  }
+
+  @Test func `Currval and lastval forget a value that is given back`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence s; create sequence other start 7")
+    try await cluster.run("select nextval('s'); select nextval('other'); select nextval('s')")
+    let session = try #require(cluster.session as? ComputeSession)
+    session.state.giveBackStatementValues()
+    #expect(try await cluster.query("select currval('s'), lastval()") == [["1", "7"]])
+    #expect(try await cluster.query("select nextval('s')") == [["2"]])
+  }
+
+  @Test func `The values in the rows of an older cursor are not given back`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence s")
+    try await cluster.run("begin; declare c cursor for select nextval('s') from generate_series(1, 3)")
+    #expect(try await cluster.query("fetch c") == [["1"]])
+    let session = try #require(cluster.session as? ComputeSession)
+    session.state.giveBackStatementValues()
+    #expect(try await cluster.query("select nextval('s')") == [["2"]])
+    try await cluster.run("commit")
+  }
+
+  @Test func `The last value of int8 is given back once`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create sequence s start 9223372036854775807")
+    let id = try #require(cluster.metadata.image.sequences.keys.first)
+    let cache = SequenceCache(metadata: cluster.metadata)
+    let claim = cache.newClaim()
+    #expect(try await cache.next(id, principal: "abc", for: [claim]) == .max)
+    #expect([cache.giveBack(id, above: .max, for: claim), cache.giveBack(id, for: claim)] == [0, 1])
+    #expect([cache.take(id), cache.take(id)] == [.max, nil])
   }
 
   @Test func `A batch leaves no gap at the end of a cycle`() async throws {

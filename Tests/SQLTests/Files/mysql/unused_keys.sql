@@ -144,3 +144,17 @@ UPDATE taken SET id = id + 1000, hits = NEXTVAL(step) * 50 ORDER BY id;
 SELECT NEXTVAL(step) AS next;
 --> [next int]
 --> 4
+-- A handler continues after the only row of a query has failed, although a second try would succeed.
+CREATE SEQUENCE guess START WITH 6;
+--> OK
+CREATE FUNCTION take_next() RETURNS int BEGIN
+  DECLARE EXIT HANDLER FOR 1062 RETURN 0;
+  INSERT INTO taken (n) SELECT NEXTVAL(guess);
+  RETURN 1; END;
+--> OK
+SELECT take_next() AS done;
+--> [done int]
+--> 0
+SELECT NEXTVAL(guess) AS next;
+--> [next int]
+--> 7
