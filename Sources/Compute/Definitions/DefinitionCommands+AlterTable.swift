@@ -52,7 +52,7 @@ extension DefinitionCommands {
       }
       return try await session.atomically { () throws(SQLError) in
         for case .attachPartition(let name, _) in statement.actions {
-          try await PartitionBlanks(definitions: self).match(name, to: table, text: text, scope)
+          try await PartitionTypes(definitions: self).match(name, to: table, text: text, scope)
         }
         try await self.alter(table.id, statement.actions, text: text, scope)
       }

@@ -135,12 +135,12 @@ extension DefinitionCommands {
     try session.catalog.checkAccess(
       planner.checking.analyze(.select(statement.query), text: text, parameterTypes: []).dependencies)
     var view = try planner.view(statement.query, columnNames: statement.columnNames, text: text)
-    // Views of older versions have the base types of domains, and the precision from before a cast. They keep these.
+    // Views of older versions have the base types of domains, bigint for xid8, and the precision from before a cast. They keep these.
     if case .view(let old)? = session.image.relation(named: statement.name.name, in: schema.id) {
       for (place, column) in zip(view.columns.indices, old.columns) {
         let type = view.columns[place].type
         if type.oid != column.type.oid || type.typmod < 0 && column.type.typmod >= 0 && statement.query.mysql == nil,
-          [type.withoutDomain.oid, type.plain.oid].contains(column.type.oid)
+          [type.withoutDomain.oid, type.plain.oid, type.withoutXid8.oid].contains(column.type.oid)
         {
           view.columns[place].type = column.type
         }

@@ -100,6 +100,7 @@ struct RoutineCommands {
       try apply(definition, to: &function)
       try planner.sign(&function, definition, text: text)
       if !function.isMySQL { function.level = session.image.featureLevel }
+      function = function.keepingOlderTypes(in: session.image)
     }
     for type in function.arguments.map(\.type) where type.isPolymorphicRange {
       try session.requireLevel(FeatureLevel.polymorphicRanges, for: "type \(type.displayName)")

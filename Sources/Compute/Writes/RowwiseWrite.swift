@@ -7,6 +7,7 @@ import SQLPlan
 import SQLRoutines
 import SQLTypes
 import SessionCore
+import SessionModel
 import ShardClient
 import WriteRequests
 
@@ -70,6 +71,7 @@ package final class RowwiseWrite {
   /// The number of changes that `apply` has begun.
   private(set) var begunCount = 0
   package private(set) var batchRows: Int
+  private var hasWarnedOfXmin = false
   private var armed: [[UInt32]: [ArmedTrigger]] = [:]
   var after: AfterRows?
   /// Set while MERGE writes a slice out of order: the rows that wait for `after`.
@@ -461,6 +463,7 @@ package final class RowwiseWrite {
   func record(_ changes: [Change]) async throws {
     try await after?.flush()
     guard !changes.isEmpty else { return }
+    if plan.watchesXmin { warnIfXminStays(in: changes) }
     if let (column, sequence) = plan.search?.counter {
       let values = changes.compactMap { $0.new?[column].integerValue }
       try await writes.advance(sequence, past: values.max() ?? 0)
@@ -498,6 +501,16 @@ package final class RowwiseWrite {
     var stored = exchange(&outcome, with: WriteOutcome(columnCount: 0))
     defer { outcome = stored }
     try await stored.storeRows()
+  }
+
+  private func warnIfXminStays(in changes: [Change]) {
+    guard !hasWarnedOfXmin, changes.contains(where: { $0.event == .update && $0.old == $0.new }) else { return }
+    hasWarnedOfXmin = true
+    session.report(
+      .warning(
+        .warning, "an updated row of table \"\(plan.table.name)\" keeps its xmin",
+        detail: "xmin is a hash of the row's values, and none has changed. Other writers cannot detect this update.",
+        hint: "To lock a row optimistically, change one of its columns, such as a counter."))
   }
 
   private func keep(_ change: Change) throws {

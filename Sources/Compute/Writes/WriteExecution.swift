@@ -80,11 +80,11 @@ package final class WriteExecution {
           try await write(modify, parameters, &outcome, end.scope, mayCommit: mayCommit)
         }
       } catch {
-        guard case .rowwise(let reinsertion)? = modify.reinsertion, case .failed(let failure) = error,
-          failure.sqlState == .uniqueViolation
+        guard case (let states, .rowwise(let fallback))? = modify.fallback, case .failed(let failure) = error,
+          states.contains(failure.sqlState)
         else { throw error }
         // The shard has undone the statement, which wrote a single tablet.
-        outcome = try await write(reinsertion, parameters, analyzed.columns.count, end)
+        outcome = try await write(fallback, parameters, analyzed.columns.count, end)
       }
       if let (sequence, value) = modify.counter, outcome.affected > 0 {
         // The write may have committed, so it must not fail now. An INSERT detects a counter that is behind.

@@ -176,6 +176,7 @@ struct ForeignKeyDecider {
   /// Types whose values are stored alike and compare across types.
   private static let comparable: [Set<UInt32>] = [
     [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid], [SQLType.text.oid, SQLType.varchar.oid],
+    [SQLType.int8.oid, SQLType.xid8.oid],
   ]
   /// PostgreSQL converts a referencing value to a later type of the same list.
   private static let convertible: [[UInt32]] = [

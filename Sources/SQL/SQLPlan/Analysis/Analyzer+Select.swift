@@ -46,7 +46,7 @@ extension Analyzer {
     for key in sets.joined() where !groupBy.contains(key) { groupBy.append(key) }
     // GROUP BY () creates one group, like an aggregate or HAVING alone.
     if groupBy.isEmpty, !core.groupBy.isEmpty, having == nil { having = .constant(.boolean(true), .bool) }
-    expressions.transactionIDs.note(order: orderBy, groups: groupBy)
+    expressions.transactionIDs.note(order: orderBy, sets: sets, from: from, where: condition)
     try checkGroupingKeys(groupBy, at: core.groupBy.first.map { location($0) } ?? -1)
     if mysql != nil, sets.count > 1 {
       targets = targets.map { typing.roundingKeys(groupBy, in: $0) }

@@ -75,7 +75,9 @@ struct ModifyPlanner {
       (plan.replay, plan.replayMaySucceed) = (replay(), mayFailBeyondLimit)
       return .rowwise(plan)
     }
-    if shiftsKeys { plan.reinsertion = .rowwise(try rowwise()) }
+    if shiftsKeys || watchesXmin {
+      plan.fallback = ([.unchangedRow] + (shiftsKeys ? [.uniqueViolation] : []), .rowwise(try rowwise()))
+    }
     if plan.relation.tablets.count > 1, !givesKey { plan.lockOrder = try lockOrder() }
     return .modify(plan)
   }
@@ -171,6 +173,8 @@ struct ModifyPlanner {
     return shiftsKeys || movesRows || !own.isEmpty ? .byRow : .inBatches
   }
 
+  private var watchesXmin: Bool { rows.watchesXmin && !assigned.isEmpty }
+
   private var movesRows: Bool { !analyzer.writes.partitionColumns(table).isDisjoint(with: action.values.keys) }
 
   /// Whether new values of unique columns depend on the row, as in `id = id + 1`. Then a row may get a key that another
@@ -227,7 +231,7 @@ struct ModifyPlanner {
       return nil
     }
     // Tablets return changed rows only, and a changed key must be known as it was. Only a single tablet undoes a failed shift.
-    guard checks?.former.isEmpty != false, !image.isDivided(table) || !shiftsKeys,
+    guard checks?.former.isEmpty != false, !image.isDivided(table) || !shiftsKeys && !watchesXmin,
       analyzer.writes.staysAtTablet(computed + rows.returning.values), TypedExpression.sharedSites(computed).isEmpty
     else { return nil }
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [target: .written(0)])
@@ -237,6 +241,14 @@ struct ModifyPlanner {
     for (column, value) in values {
       let probes = mayProbe && action.values[column] != nil
       sets.append((column, try writer.expression(probes ? value.probingFits : value)))
+    }
+    if watchesXmin {
+      guard !computed.contains(where: \.isVolatile) else { return nil }
+      let tests = sets.map { set -> SQLText in
+        "\(name: table.columns[set.column].name) COLLATE BINARY IS (\(set.value))"
+      }
+      let refusal: SQLText = "pg_raise('\(trusted: SQLState.unchangedRow.rawValue)', 'the row keeps its xmin')"
+      sets[0].value = "(CASE WHEN \(tests.joined(separator: " AND ")) THEN \(refusal) ELSE \(sets[0].value) END)"
     }
     var text: SQLText =
       action.event == .delete
@@ -374,7 +386,7 @@ struct ModifyPlanner {
     if !isWatched, counter == nil, !rows.postponesAllValues, action.orderedColumns.isEmpty, !movesRows,
       !rows.reinsertsRows,
       !analyzer.dependencies.runsRoutines,
-      !rows.tracksRows, !maySkipRows, !limitsTableScan, rows.skipping == nil,
+      !rows.tracksRows, !watchesXmin, !maySkipRows, !limitsTableScan, rows.skipping == nil,
       !cascadesToItself || rows.returning.values.isEmpty && retested.isEmpty
     {
       try rows.narrow(to: action)

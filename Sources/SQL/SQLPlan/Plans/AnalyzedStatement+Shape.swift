@@ -12,7 +12,7 @@ extension AnalyzedStatement {
       return command == .select && !columns.isEmpty && plan.rowCounts.isEmpty
         && (plan.pushdown != nil || plan.relations.isEmpty)
         && (plan.locks == nil || plan.rowLocks?.wait == .block)
-    case .write(.modify(let plan)): return plan.checks == nil && plan.reinsertion == nil
+    case .write(.modify(let plan)): return plan.checks == nil && plan.fallback == nil
     case .write(.insert(let plan)): return if case .values = plan.source { plan.guardedKeys.isEmpty } else { false }
     case .write(.rowwise): return false
     }

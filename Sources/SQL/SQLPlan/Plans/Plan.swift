@@ -519,8 +519,8 @@ package struct ModifyPlan: Sendable {
   /// The condition fixes the whole primary key, so it matches at most one row.
   package var isKeyed: Bool
   package var checks: ReferenceChecks?
-  /// For an UPDATE that can give a row the key of another one that it changes later: what to run if that happens.
-  package var reinsertion: WritePlan?
+  /// What to run after one of these errors: an UPDATE gives a row the key of another one that it changes later, or keeps `xmin`.
+  package var fallback: (states: [SQLState], plan: WritePlan)?
   /// The value that MySQL's UPDATE assigns to the AUTO_INCREMENT column. The counter must pass it.
   package var counter: (sequence: ObjectID, value: PlanParameter)?
   /// For several rows of a table with several tablets: the query, if any, that finds them in the order in which they are locked.

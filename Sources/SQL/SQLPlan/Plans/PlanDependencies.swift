@@ -75,6 +75,8 @@ package struct PlanDependencies: Sendable, Hashable {
   var showsDomain = false
   /// See `TransactionIDs`.
   var (readsXmin, needsTransactionIDs) = (false, false)
+  /// The relations of which an aggregate may compare several rows' `xmin`.
+  var aggregatedXmins: Set<Int> = []
   /// See `ValueDomains.noteElements`.
   var arraysOfDomainArrays: Set<SourceLocation> = []
   package var clockLiteral: ClockLiteral?
@@ -108,7 +110,7 @@ package struct PlanDependencies: Sendable, Hashable {
 
   /// Why the plan must not run: its result would differ from PostgreSQL's. A view with it can still be dumped and restored.
   package var refusal: SQLError? {
-    if needsTransactionIDs {
+    if needsTransactionIDs || !aggregatedXmins.isEmpty {
       return SQLError(
         .featureNotSupported, "using xmin as a transaction ID is not supported",
         detail: "xmin is a hash of the row's values. You can test whether it equals an earlier xmin of the same row.",
@@ -126,7 +128,7 @@ package struct PlanDependencies: Sendable, Hashable {
       self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
     }
     modes.formUnion(other.modes)
-    needsTransactionIDs = needsTransactionIDs || other.needsTransactionIDs
+    needsTransactionIDs = needsTransactionIDs || other.needsTransactionIDs || !other.aggregatedXmins.isEmpty
     arraysOfDomainArrays.formUnion(other.arraysOfDomainArrays)
     needsDomains = needsDomains || other.needsDomains
     mysqlSettings = mysqlSettings ?? other.mysqlSettings

@@ -85,7 +85,7 @@ extension ExpressionAnalyzer {
     let given = try all(call.arguments, scope).filter {
       if case .parameter(_, .void) = $0 { isProcedure } else { true }
     }
-    let types = given.map(\.type)
+    var types = given.map(\.type)
     var matches = known.compactMap { match($0, call, types) }.sorted {
       !$0.candidate.signature.isVariadic && $1.candidate.signature.isVariadic
     }
@@ -103,6 +103,7 @@ extension ExpressionAnalyzer {
     {
       builtIn = []
     }
+    if builtIn.isEmpty { types = transactionIDs.argumentTypes(types, for: matches.map(\.candidate)) }
     switch typing.choose(
       matches.map(\.candidate).reduce(builtIn) { known, own in
         // With a schema, the user's function comes first.

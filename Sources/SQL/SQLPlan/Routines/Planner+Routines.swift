@@ -133,8 +133,11 @@ extension Planner {
 
   package func routine(_ reference: RoutineStatement.Reference) throws(SQLError) -> FunctionDefinition {
     let types = try reference.types?.map { (type) throws(SQLError) in try routineType(type) }
-    func fits(_ arguments: [FunctionDefinition.Argument]) -> Bool {
-      types?.elementsEqual(arguments) { $0.oid == $1.type.oid && $0.rowRelation == $1.type.rowRelation } ?? true
+    func fits(_ arguments: [FunctionDefinition.Argument], _ level: UInt32) -> Bool {
+      types?.elementsEqual(arguments) {
+        ($0.oid == $1.type.oid || level < FeatureLevel.transactionIDs && $0.withoutXid8.oid == $1.type.oid)
+          && $0.rowRelation == $1.type.rowRelation
+      } ?? true
     }
     let analyzer = Analyzer(planner: self, text: nil)
     let stored =
@@ -143,7 +146,7 @@ extension Planner {
       ]
     let found = (reference.kind == "cast" ? analyzer.casts : analyzer.expressions.routines(named: Array(stored))).filter
     {
-      fits($0.inputs) || $0.isProcedure && fits($0.arguments)
+      fits($0.inputs, $0.level) || $0.isProcedure && fits($0.arguments, $0.level)
     }
     let name =
       reference.name.joined(separator: ".") + (types.map { "(\($0.map(\.displayName).joined(separator: ", ")))" } ?? "")

@@ -127,6 +127,8 @@ package struct RowwisePlan: Sendable {
   /// nil: a violated constraint fails the statement.
   package var skipping: Skipping?
   package var returning: Returning?
+  /// Whether the statement reads `xmin`, and so warns if an updated row keeps its values.
+  package var watchesXmin = false
   /// How updated rows count; nil: once.
   package var counting: RowCounting?
   /// The columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their value if the row changes.

@@ -125,7 +125,7 @@ extension RowwisePlanner {
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
     (plan.isHeir, plan.isStepwise, plan.tracksRows) = (isHeir, analyzer.isStepwise, tracksRows)
-    plan.skipping = skipping
+    (plan.skipping, plan.watchesXmin) = (skipping, watchesXmin)
     plan.hasReadingCondition = ([table] + image.leaves(of: table.id)).contains {
       image.triggers(of: $0.id).contains { $0.conditionMayRead(in: image) }
     }

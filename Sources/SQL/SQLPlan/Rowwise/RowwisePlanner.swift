@@ -47,6 +47,7 @@ final class RowwisePlanner {
   private(set) var refill: IndexRefill?
 
   var table: TableDefinition { target.table }
+  var watchesXmin: Bool { analyzer.dependencies.readsXmin && !target.isView }
   var tracksRows: Bool { analyzer.planner.trackedTables.contains(table.id) }
   var row: [TypedExpression] { table.columns.indices.map { analyzer.writes.column($0, of: target.relation) } }
 

@@ -26,6 +26,8 @@ import Testing
       "select a from t where id = 1 and xmin::text::bigint % 10 > 7",
       "select * from (select xmin::text as v from t) s order by v::bigint", "select * from newest",
       "select xmin, count(*) from t group by 1", "select xmin::text = txid_current()::text from t",
+      "select t.xmin from t left join t u on t.id = 1 group by 1",
+      "select max(xmin::text) from t group by rollup (id)", "select max(xmin::text) > '7' from t where id = 1",
       "select array[p], to_json(array[p]) from t", "select array_length(array(select p from t), 2)",
       "do $$ declare p pair = '{1}'; n int = cardinality(array[p]); begin end $$",
       "alter table t add check (pg_typeof(p) = 'pair'::regtype)", "create index on t (f(p))",
@@ -33,6 +35,21 @@ import Testing
     ] {
       #expect(await cluster.failure(statement)?.sqlState == .featureNotSupported, "\(statement)")
     }
+  }
+
+  @Test(arguments: [
+    "", "partition by hash (id); create table p partition of t for values with (modulus 1, remainder 0)",
+  ])
+  func `An UPDATE that reads xmin warns if it leaves a row unchanged`(partitions: String) async throws {
+    try await expect([
+      "create table t (id int primary key, a int, b text) \(partitions)": nil,
+      "insert into t values (1, 1), (2, 2)": nil,
+      "update t set a = 1": nil,
+      "update t set a = 1, b = null where id = 1 returning xmin": "keeps its xmin",
+      "update t set a = 1, b = 'x' where id = 1 returning xmin": nil,
+      "update t set a = 1 where id = 1 and xmin = '0'": nil,
+      "begin; update t set b = null where xmin <> '0'; commit": "keeps its xmin",
+    ])
   }
 
   @Test func `A definition warns if a function loses a domain`() async throws {

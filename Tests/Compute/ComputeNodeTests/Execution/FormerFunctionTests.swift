@@ -32,6 +32,26 @@ import Testing
     #expect(try await cluster.query(search) == [["Äb"]])
   }
 
+  @Test func `Older objects that have bigint for xid8 work with the type`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (x bigint primary key) partition by range (x)")
+    try await cluster.run("create view v as select 7::bigint as x")
+    try await cluster.run("create function f(bigint) returns bigint language sql as 'select 0'")
+    var older = try #require(cluster.metadata.image.functions(named: "f").first)
+    older.traits["level"] = nil
+    try await append(.function(.create(older, orReplace: true)), to: cluster)
+    for statement in [
+      "create or replace function f(xid8) returns xid8 language sql as 'select $1'",
+      "create function g(xid8) returns xid8 language sql as 'select $1'",
+      "create or replace view v as select '7'::xid8 as x", "create table p (x xid8 primary key)",
+      "alter table t attach partition p default", "insert into t select x from v",
+      "create table c (x xid8 references t)", "insert into c select x from t",
+    ] { try await cluster.run(statement) }
+    #expect(try await cluster.query("select f(x), g(x) from t where x = any ('{7}'::xid8[])") == [["7", "7"]])
+    try await cluster.run("drop function f(xid8)")
+    #expect(cluster.metadata.image.functions(named: "f").isEmpty)
+  }
+
   @Test func `A listed database keeps the former functions in queries and generated columns`() async throws {
     let cluster = try await SQLCluster()
     let database = String(WellKnown.firstDatabase.rawValue)

@@ -45,3 +45,6 @@ ALTER TABLE box RENAME TO crate;
 --> ALTER TABLE
 UPDATE listed SET n = 2;
 --> ERROR 23514: new row for relation "listed" violates check constraint "listed_tables_check"
+SELECT jsonb_agg(ARRAY[p]), count(ARRAY[p]), bool_or(ARRAY[p] IS NULL) FROM (SELECT '{1,2}'::pair) s (p);
+--> [jsonb_agg jsonb | count int8 | bool_or bool]
+--> [[[1, 2]]] | 1 | f

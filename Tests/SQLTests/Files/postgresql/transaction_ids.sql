@@ -41,3 +41,36 @@ SELECT count(xmin::text::bigint % 1000) FROM outbox;
 SELECT relname FROM pg_class WHERE relname = 'outbox' AND xmin::text::bigint > 0 ORDER BY xmin::text::bigint;
 --> [relname name]
 --> outbox
+-- A unique key or an equality can determine the row.
+CREATE TABLE blog (id int PRIMARY KEY, name varchar(9) NOT NULL UNIQUE, n int);
+--> CREATE TABLE
+INSERT INTO blog VALUES (1, 'a', 1), (2, 'b', 0);
+--> INSERT 0 2
+CREATE VIEW versions AS SELECT id, name, xmin AS version FROM blog;
+--> CREATE VIEW
+SELECT name, count(*) FROM (SELECT DISTINCT name, version FROM versions) v GROUP BY version, name ORDER BY name;
+--> [name varchar(9) | count int8]
+--> a | 1
+--> b | 1
+SELECT o.id FROM outbox o LEFT JOIN versions v ON v.id = o.id GROUP BY o.id, v.version ORDER BY 1;
+--> [id int4]
+--> 1
+--> 2
+--> 3
+--> 4
+SELECT max(xmin::text::bigint) IS NOT NULL FROM blog WHERE name = 'a';
+--> [?column? bool]
+--> t
+SELECT id, count(DISTINCT version::text) FROM versions GROUP BY id ORDER BY id;
+--> [id int4 | count int8]
+--> 1 | 1
+--> 2 | 1
+-- The first row changes once, although the second one stays as it is.
+SET client_min_messages = error;
+--> SET
+UPDATE blog SET n = n * 2 WHERE xmin <> '0';
+--> UPDATE 2
+UPDATE blog SET n = n WHERE id = 1 AND xmin <> '0' RETURNING n, xmin <> '0';
+--> [n int4 | ?column? bool]
+--> 2 | t
+--> UPDATE 1

@@ -191,13 +191,22 @@ struct ValueDomains: AnalyzerPart {
 
   /// Forgets such arrays among the operands if the operation cannot tell a dimension from an element.
   func allowArrays(in written: Expression, _ value: TypedExpression) {
-    guard !analyzer.dependencies.arraysOfDomainArrays.isEmpty, case .call(let call) = value, !call.isRoutine,
-      [.json, .jsonb].contains(call.type) && !call.isCast || ["=", "<>"].contains(call.signature.name)
-        || ["array_length", "array_upper"].contains(call.signature.name) && call.arguments.last?.literal == .integer(1)
-    else { return }
+    guard !analyzer.dependencies.arraysOfDomainArrays.isEmpty, ignoresDimensions(value) else { return }
     for case .array(_, let location) in written.operands { analyzer.dependencies.arraysOfDomainArrays.remove(location) }
     for case .subquery(let query) in written.operands {
       analyzer.dependencies.arraysOfDomainArrays.remove(query.location)
+    }
+  }
+
+  private func ignoresDimensions(_ value: TypedExpression) -> Bool {
+    switch value {
+    case .isNull: true
+    case .aggregate(let call): [.json, .jsonb].contains(call.type) || call.signature.name == "count"
+    case .call(let call) where ["array_length", "array_lower", "array_upper"].contains(call.signature.name):
+      !call.isRoutine && call.arguments.last?.literal == .integer(1)
+    case .call(let call) where !call.isRoutine && !call.isCast:
+      [.json, .jsonb].contains(call.type) || ["=", "<>"].contains(call.signature.name)
+    default: false
     }
   }
 

@@ -8,8 +8,9 @@ import SQLTypes
 import SessionCore
 
 /// A `bpchar` without a length keeps trailing blanks only from feature level 24, so a partition may differ from its parent in that.
+/// Likewise, a parent from before level 28 has bigint for `xid8`.
 @LoopActor
-struct PartitionBlanks {
+struct PartitionTypes {
   let definitions: DefinitionCommands
   private var session: ComputeSession { definitions.session }
 
@@ -18,6 +19,14 @@ struct PartitionBlanks {
     async throws(SQLError)
   {
     let child = try session.catalog.table(name, text: text)
+    for column in child.columns
+    where column.type == .xid8 && parent.columns.contains(where: { $0.name == column.name && $0.type == .int8 }) {
+      try session.catalog.checkOwner(of: .table(child))
+      try await session.catalogWriter.lockForDefinition([child.id])
+      let target = TypeName(name: ["pg_catalog", "int8"])
+      try await definitions.alter(
+        child.id, [.setType(column.name, target, collation: nil, using: nil)], text: text, scope)
+    }
     for wanted in parent.columns
     where (wanted.type.elementType ?? wanted.type).oid == SQLType.bpchar.oid && wanted.type.modifier < 0 {
       guard let type = child.columns.first(where: { $0.name == wanted.name })?.type, type.oid == wanted.type.oid,
