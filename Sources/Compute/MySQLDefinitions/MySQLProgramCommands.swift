@@ -70,6 +70,9 @@ struct MySQLProgramCommands {
     if written.schedule != nil, try await !resolveSchedule(&definition) { return }
     let table = try written.trigger.map { trigger throws(SQLError) in try triggerTable(trigger, of: definition.name) }
     let schema = if let table { table.schemaID } else { try allowedSchema(definition.name, for: written.kind) }
+    if session.image.featureLevel >= FeatureLevel.characterSets {
+      try definition.inherit(session.image.mysqlCollation(ofSchema: schema))
+    }
     let function = try function(
       definition, in: schema, owner: definitions.definer(named: written.definer) ?? session.roleID)
     if let known { try checkMayChange(known) }

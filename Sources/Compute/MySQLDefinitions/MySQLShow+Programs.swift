@@ -52,7 +52,10 @@ extension MySQLShow {
       (kind == .trigger ? "SQL Original Statement" : "Create " + title, program.creation),
       ("character_set_client", "utf8mb4"),
       ("collation_connection", (program.definition.collation ?? .standard).name),
-      ("Database Collation", session.image.mysqlCollation(ofSchema: program.function.schemaID).name),
+      (
+        "Database Collation",
+        (program.definition.databaseCollation ?? session.image.mysqlCollation(ofSchema: program.function.schemaID)).name
+      ),
     ]
     if kind == .event { columns.insert(("time_zone", program.function.mysqlTimeZone), at: 2) }
     if kind == .trigger { columns.append(("Created", nil)) }

@@ -25,6 +25,8 @@ extension MySQLBackend: ProgramHost {
   /// - Parameter receivers: see `MySQLParser.receivers`.
   func runProgram(_ text: String, _ arguments: [MySQLValue], receivers: [String?]) async throws(SQLError) {
     let mode = variables.mode
+    let schema = variables.database.flatMap { session.image.schema(named: $0) }
+    let collation = schema.map { session.image.mysqlCollation(ofSchema: $0.id) }
     // As in MySQL, a procedure's rows do not go into a cursor.
     if case .cursor? = client?.destination { client?.destination = .binary }
     let outer = exchange(&outParameters, with: [])
@@ -32,7 +34,8 @@ extension MySQLBackend: ProgramHost {
     try await session.state.countingAsOne(text) { () throws(SQLError) in
       try await interpret {
         try $0.run(mode: mode) { mode throws(SQLError) in
-          try MySQLParser.parse(block: text, mode: mode, arguments: arguments, receivers: receivers)
+          try MySQLParser.parse(
+            block: text, mode: mode, arguments: arguments, receivers: receivers, databaseCollation: collation)
         }
       }
     }

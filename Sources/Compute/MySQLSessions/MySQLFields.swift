@@ -15,15 +15,11 @@ struct MySQLFields {
 
   mutating func of(_ columns: [ResultColumn], _ backend: MySQLBackend) -> [Field] {
     let (index, collation) = (backend.session.services.metadata.catalogIndex, backend.variables.resultCollation)
-    let keepsLatin1 = !backend.variables.convertsResults && backend.session.image.hasLatin1Bytes
-    // Under NULL, drivers decode by the field's collation. A computed text stays in UTF-8 there, because it can exceed latin1.
-    let isBinary = keepsLatin1 && !backend.variables.text("character_set_results").isEmpty
-    let number = isBinary ? MySQLCollation.binary.number : keepsLatin1 ? 0 : collation.number
-    if let last, last.index == index, last.collation == number, last.columns == columns { return last.fields }
+    if let last, last.index == index, last.collation == collation.number, last.columns == columns { return last.fields }
     let image = backend.session.image
     let fields = columns.map { column in
       guard let (seen, place) = column.origin(in: image) else {
-        return Field(column, declared: column.declaredType, collation: collation, keepsLatin1: isBinary)
+        return Field(column, declared: column.declaredType, collation: collation)
       }
       let definition = seen.table.columns[place]
       var origin = Field.Origin()
@@ -33,9 +29,9 @@ struct MySQLFields {
       (origin.isNotNull, origin.isAutoIncrement, origin.key) = (
         definition.isNotNull, definition.sequenceID != nil, seen.keyKind(place)
       )
-      return Field(column, declared: seen.type(place), origin: origin, collation: collation, keepsLatin1: keepsLatin1)
+      return Field(column, declared: seen.type(place), origin: origin, collation: collation)
     }
-    last = (columns, index, number, fields)
+    last = (columns, index, collation.number, fields)
     return fields
   }
 }

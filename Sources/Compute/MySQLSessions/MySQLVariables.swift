@@ -32,8 +32,6 @@ package struct MySQLVariables: Sendable {
   private(set) var clientEncoding = ClientEncoding.utf8
   private(set) var resultEncoding = ClientEncoding.utf8
   private(set) var resultCollation = MySQLCollation.standard
-  /// False if `character_set_results` is `binary` or NULL.
-  private(set) var convertsResults = true
   /// Whether `character_set_connection` can change the characters or bytes of a client's literal.
   private(set) var convertsLiterals = false
 
@@ -64,7 +62,7 @@ package struct MySQLVariables: Sendable {
     func number(_ name: String) -> Int { max(0, Int(value("@@" + name)?.integer() ?? 0)) }
     var settings = MySQLSettings()
     let (collation, limit) = (try? MySQLCollation.named(text("collation_connection")), number("group_concat_max_len"))
-    settings.collation = collation == .standard ? nil : collation?.number ?? 0
+    settings.collation = collation == .standard ? nil : collation?.number
     settings.groupConcatLimit = limit < number("global.group_concat_max_len") ? max(4, limit) : nil
     settings.regexFlags = RegexFlags(setting: text("default_regex_flags")) ?? []
     settings.quotientDigits = min(38, number("div_precision_increment"))
@@ -195,17 +193,14 @@ package struct MySQLVariables: Sendable {
       values["@@character_set_server"] = .text(collation.characterSet)
       return
     case "character_set_results":
-      let collation = value.value.isNull ? .binary : try MySQLCollation.of(characterSet: text)
-      (resultCollation, convertsResults) = (collation == .binary ? .standard : collation, collation != .binary)
+      resultCollation = value.value.isNull || text == "binary" ? .standard : try .of(characterSet: text)
       resultEncoding = ClientEncoding(resultCollation)
     default: break
     }
     values["@@" + name] = value
     let client = Repertoire(characterSet: self.text("character_set_client"))
     let connection = Repertoire(characterSet: self.text("character_set_connection"))
-    convertsLiterals =
-      client != connection && (client, connection) != (.utf8mb3, .unicode)
-      || self.text("character_set_connection") == "binary"
+    convertsLiterals = client != connection && (client, connection) != (.utf8mb3, .unicode)
   }
 
   private static let synonyms = [

@@ -63,20 +63,14 @@ package struct Field: Sendable {
   private let stored: SQLType
   private let type: MySQLType
   private let number: FieldType
-  private let isLatin1: Bool
   /// Its description for the client.
   package private(set) var message: [UInt8] = []
 
   /// - Parameter declared: nil for an expression.
-  /// - Parameter keepsLatin1: whether a text in latin1 is sent in that character set instead of `collation`.
   package init(
-    _ column: ResultColumn, declared: MySQLType? = nil, origin: Origin = Origin(),
-    collation: MySQLCollation = .standard,
-    keepsLatin1: Bool = false
+    _ column: ResultColumn, declared: MySQLType? = nil, origin: Origin = Origin(), collation: MySQLCollation = .standard
   ) {
     stored = column.type
-    isLatin1 = keepsLatin1 && (column.type.hasLatin1Bytes || column.type == .latin1Literal)
-    let sent = isLatin1 ? (try? MySQLCollation.of(characterSet: "latin1")) ?? collation : collation
     var type = declared ?? MySQLType(showing: stored)
     if declared == nil {
 
@@ -93,8 +87,8 @@ package struct Field: Sendable {
       message.add(counted: ClientEncoding(collation).bytes(text))
     }
     message.append(12)
-    message.add(isText ? sent.number : MySQLCollation.binary.number, bytes: 2)
-    message.add(UInt32(clamping: length * (isText ? sent.bytesPerCharacter : 1)), bytes: 4)
+    message.add(isText ? collation.number : MySQLCollation.binary.number, bytes: 2)
+    message.add(UInt32(clamping: length * (isText ? collation.bytesPerCharacter : 1)), bytes: 4)
     message.append(number.rawValue)
     // From the lowest bit on.
     let flags = [
@@ -129,8 +123,8 @@ package struct Field: Sendable {
     let typed = MySQLValue(value, stored)
     if number == .bit { return row.add(counted: type.bytes(ofBits: typed)) }
     let text = type.text(of: typed, format.context)
-    if isLatin1 || format.encoding.isConverted {
-      row.add(counted: MySQLLatin1.bytes(text))
+    if format.encoding.isConverted {
+      row.add(counted: format.encoding.bytes(text))
     } else {
       row.add(counted: text.utf8)
     }

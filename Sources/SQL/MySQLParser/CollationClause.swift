@@ -43,6 +43,12 @@ package struct CollationClause: Sendable, Hashable {
     if case .named(let collation)? = choices.last { return collation }
     return characterSets.first ?? nil
   }
+
+  /// The same, but BINARY keeps the named character set, or else that of `outer`.
+  func lastNamed(in outer: MySQLCollation) -> MySQLCollation? {
+    guard choices.contains(.binary) else { return lastNamed }
+    return (try? .named(((characterSets.first ?? nil) ?? outer).characterSet + "_bin")) ?? lastNamed
+  }
 }
 
 extension MySQLDefinition.DatabaseOptions {

@@ -104,7 +104,7 @@ extension MySQLParser {
       take(any: "int", "integer")
       return MySQLType(.bigint, isUnsigned: sign == "unsigned")
     }
-    var type = try self.type(isOfColumn: false)
+    var type = try valueType()
     if type.isText { type.name = type.length == nil ? .longtext : .varchar }
     if type.name == .binary, type.length == nil { type.name = .longblob }
     if type.isText { type.cast = type.collation == nil ? .toConnection : .toNamed }

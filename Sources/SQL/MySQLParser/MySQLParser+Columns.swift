@@ -145,20 +145,15 @@ extension MySQLParser {
     "character": .char, "nchar": .char, "nvarchar": .varchar, "long": .mediumtext,
   ]
 
-  mutating func type(isOfColumn: Bool) throws(SQLError) -> MySQLType {
+  /// The type in a cast or JSON_TABLE.
+  mutating func valueType() throws(SQLError) -> MySQLType {
     var clause = CollationClause()
-    var type = try type(isOfColumn: isOfColumn, &clause)
-    type.collation = clause.lastNamed
-    // In a cast or JSON_TABLE, BINARY keeps the character set.
-    if !isOfColumn, clause.choices.contains(.binary), let named = clause.characterSets.first ?? nil,
-      let bin = try? MySQLCollation.named(named.characterSet + "_bin")
-    {
-      type.collation = bin
-    }
+    var type = try type(isOfColumn: false, &clause)
+    type.collation = clause.lastNamed(in: .standard)
     return type
   }
 
-  private mutating func type(isOfColumn: Bool, _ collation: inout CollationClause) throws(SQLError) -> MySQLType {
+  mutating func type(isOfColumn: Bool, _ collation: inout CollationClause) throws(SQLError) -> MySQLType {
     take("national")
     let word = try take(.word, "a type").key
     let isFloat = word == "real" && mode.contains(.realAsFloat)

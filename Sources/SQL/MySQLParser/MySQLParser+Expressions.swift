@@ -210,11 +210,11 @@ extension MySQLParser {
 
   /// nil if a client's text is the same in `character_set_connection`.
   private func converted(_ text: String) -> Expression? {
-    guard let session, text.utf8.contains(where: { $0 >= 0x80 }) else { return nil }
-    let names = ["connection", "client"].map { session("@@character_set_" + $0)?.text() }
-    if names.contains("binary") { return names[0] == names[1] ? introduced(.string(text), in: .binary) : nil }
-    let repertoire = Repertoire(characterSet: names[0])
-    guard repertoire != Repertoire(characterSet: names[1]) else { return nil }
+    guard let session, text.utf8.contains(where: { $0 >= 0x80 }),
+      case let names = ["connection", "client"].map({ session("@@character_set_" + $0)?.text() }),
+      !names.contains("binary"),
+      case let repertoire = Repertoire(characterSet: names[0]), repertoire != Repertoire(characterSet: names[1])
+    else { return nil }
     let text = repertoire.replacingMissing(in: text) ?? text
     return repertoire == .latin1 ? Expression(.latin1(text)) : .string(text)
   }

@@ -37,7 +37,7 @@ extension MySQLParser {
   private mutating func documentColumn() throws(SQLError) -> (DocumentTable, MySQLType) {
     var (name, entry, type) = (try name(), DocumentTable(.ordinality), MySQLType(.int))
     if !take("for", "ordinality") {
-      type = try self.type(isOfColumn: false).completed(.standard)
+      type = try valueType().completed(.standard)
       let isNumber = MySQLValue.Kind(type.stored).isNumber
       let kind: DocumentTable.Kind = take("exists") ? .exists : type.name == .json ? .json : isNumber ? .number : .text
       try expect("path")

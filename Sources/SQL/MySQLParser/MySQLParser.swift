@@ -41,6 +41,8 @@ package struct MySQLParser {
 
   /// Set within the body of a stored program.
   var programScope: ProgramScope?
+  /// See `MySQLProgram.databaseCollation`.
+  var databaseCollation: MySQLCollation?
   /// The values of a running program's variables, by their names in lower case.
   var locals: Locals = [:]
   /// Set for the query of CREATE TABLE … SELECT, whose columns take over the types of `locals`.

@@ -229,6 +229,7 @@ final class Call {
     scope.formerFunctionLevel = interpreter.planner.image.formerFunctionLevel(of: routine.function)
     if routine.program.mysql != nil {
       (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table)
+      scope.hasDatabaseCollation = routine.definition == nil || routine.definition?.databaseCollation != nil
       scope.collation =
         routine.definition == nil
         ? interpreter.planner.session.mysql.collation ?? MySQLCollation.standard.number

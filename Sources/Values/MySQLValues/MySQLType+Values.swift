@@ -44,8 +44,7 @@ extension MySQLType {
 extension MySQLValue {
   /// For a user variable: keeps an integer's lack of a sign, and a text's character set.
   package func forVariable(declaredAs declared: MySQLType?) -> MySQLValue {
-    if Kind(type) == .text, let text = value.textValue, let declared {
-      if declared.name == .longblob { return MySQLValue(.blob(Array(text.utf8)), .bytea) }
+    if Kind(type) == .text, let declared {
       return MySQLValue(value, type.with(collation: type.collation?.with(width: declared.collation?.width ?? 0)))
     }
     guard Kind(type) == .integer, let declared, declared.isUnsigned || declared.name == .bit else { return self }

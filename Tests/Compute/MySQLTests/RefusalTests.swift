@@ -82,7 +82,7 @@ private let statements = """
   handler | CREATE PROCEDURE p() BEGIN DECLARE EXIT HANDLER FOR 1 BEGIN END; DECLARE EXIT HANDLER FOR 1 BEGIN END; END | Duplicate handler declared in the same block
   handler | CREATE PROCEDURE p() BEGIN DECLARE UNDO HANDLER FOR 1 BEGIN END; END | CONTINUE or EXIT
   result | CREATE PROCEDURE p() RETURN 1 | RETURN is only allowed in a FUNCTION
-  variableType | CREATE PROCEDURE p(r ROW (a int)) | ROW or TYPE OF in this place
+  read | CREATE PROCEDURE p(r ROW (a int)) | ROW or TYPE OF in this place
   declaration | CREATE PROCEDURE p() BEGIN DECLARE r ROW (a int, A int); END | Duplicate field name in ROW
   declaration | CREATE PROCEDURE p() BEGIN DECLARE a TYPE OF a; END | Undeclared variable: a
   sqlStatement | FOR r IN (SELECT 1) DO SELECT r; END FOR | Operand should contain 1 column(s)

@@ -176,7 +176,7 @@ package enum FeatureLevel {
   package static let mysqlViews: UInt32 = 26
   /// MySQL's casts, user variables and JSON_UNQUOTE have MariaDB's collations, and literals can be in latin1.
   package static let castCollations: UInt32 = 27
-  /// MySQL's columns give way to casts of a wider character set, programs keep any `collation_connection`, and JSON has bits in Base64.
+  /// MySQL's columns give way to casts of a wider character set, programs keep their connection's and database's collations, and JSON has bits in Base64.
   package static let characterSets: UInt32 = 28
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.
   package static let joinColumnOrder: UInt32 = 21

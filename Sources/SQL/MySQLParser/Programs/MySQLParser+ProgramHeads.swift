@@ -27,6 +27,8 @@ extension MySQLParser {
       text.hasPrefix("/*mysql ") ? text.dropFirst(2).prefix { $0 != "*" }.split(separator: " " as Character) : []
     let mode = MySQLMode(rawValue: words.count > 1 ? UInt32(words[1]) ?? 0 : 0)
     var parser = try MySQLParser(text, mode: mode)
+    let comments = parser.lexer.text(0..<parser.tokens[0].start).split { "/* ".contains($0) }
+    parser.databaseCollation = comments.drop { $0 != "database" }.dropFirst().first.flatMap { try? .named(String($0)) }
     let isAggregate = parser.take("aggregate")
     guard let kind = MySQLProgram.Kind(rawValue: parser.key) else {
       throw parser.unexpected("FUNCTION, PROCEDURE, TRIGGER or EVENT")
@@ -34,18 +36,19 @@ extension MySQLParser {
     parser.place += 1
     var definition = try parser.head(kind, definer: nil, isNew: false)
     definition.isAggregate = isAggregate
-    let comments = parser.lexer.text(0..<parser.tokens[0].start).split { "/* ".contains($0) }
+    definition.databaseCollation = parser.databaseCollation
     definition.collation = comments.drop { $0 != "collation" }.last.flatMap { try? .named(String($0)) }
     definition.modeText = words.count > 2 ? String(words[2]) : ""
     return (parser, definition)
   }
 
   /// CALL, SIGNAL, GET DIAGNOSTICS or BEGIN NOT ATOMIC, as a program of one statement.
-  package static func parse(block text: String, mode: MySQLMode, arguments: [MySQLValue], receivers: [String?])
-    throws(SQLError) -> Program
-  {
+  package static func parse(
+    block text: String, mode: MySQLMode, arguments: [MySQLValue], receivers: [String?],
+    databaseCollation: MySQLCollation? = nil
+  ) throws(SQLError) -> Program {
     var parser = try MySQLParser(text, mode: mode, arguments: arguments)
-    parser.receivers = receivers
+    (parser.receivers, parser.databaseCollation) = (receivers, databaseCollation)
     return try parser.body(of: nil).program
   }
 
@@ -94,7 +97,8 @@ extension MySQLParser {
       definition.parameterText = lexer.text(start..<peek(-1).start)
       if kind == .function {
         try expect("returns")
-        definition.result = try variableType()
+        definition.writtenResult = try VariableType.read(&self)
+        definition.result = definition.writtenResult?.resolved(in: databaseCollation)
       }
       try characteristics(&definition)
     case .trigger:
@@ -117,8 +121,7 @@ extension MySQLParser {
   }
 
   mutating func variableType() throws(SQLError) -> MySQLType {
-    guard key != "row", peek().key != "of" else { throw unsupported("ROW or TYPE OF in this place") }
-    return try type(isOfColumn: true).completed(.standard)
+    try VariableType.read(&self).resolved(in: databaseCollation)
   }
 
   /// A query of the column behind TYPE OF, or of the table behind ROW TYPE OF.

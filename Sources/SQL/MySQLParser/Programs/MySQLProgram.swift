@@ -44,6 +44,7 @@ package struct MySQLProgram: Sendable, Hashable {
   /// As they were written.
   package var parameterText = ""
   package var result: MySQLType?
+  var writtenResult: VariableType?
   package var isAggregate = false
   package var trigger: Trigger?
   package var mode: MySQLMode = []
@@ -51,6 +52,8 @@ package struct MySQLProgram: Sendable, Hashable {
   package var modeText = ""
   /// `collation_connection`. Before `FeatureLevel.characterSets`, it is nil if it has the order of the default.
   package var collation: MySQLCollation?
+  /// That of its database at its creation, for variables that name none. Before `FeatureLevel.characterSets`, it is nil.
+  package internal(set) var databaseCollation: MySQLCollation?
 
   // What ALTER does not name is nil there.
   package var body: String?
@@ -77,6 +80,12 @@ package struct MySQLProgram: Sendable, Hashable {
   package var assignsArguments: Bool { kind == .function && parameters.contains { $0.mode != "in" } }
 
   package var functionName: String { Self.functionName(kind, name.name) }
+
+  /// Gives a new program its `databaseCollation`.
+  package mutating func inherit(_ collation: MySQLCollation) throws(SQLError) {
+    (databaseCollation, result) = (collation, writtenResult?.resolved(in: collation))
+    parameters = try MySQLParser.parseHead(stored: stored).parameters
+  }
 
   /// With what ALTER has named.
   package func altered(by other: MySQLProgram) -> MySQLProgram {
@@ -126,9 +135,10 @@ package struct MySQLProgram: Sendable, Hashable {
     result.map { $0.text + ($0.collation.map { " CHARSET \($0.characterSet) COLLATE \($0.name)" } ?? "") }
   }
 
-  /// `text`, behind comments with the modes and the collation in which it is read and run.
+  /// `text`, behind comments with the modes and the collations in which it is read and run.
   package var stored: String {
     "/*mysql \(mode.subtracting([.foundRows, .latin1Client]).rawValue) \(modeText)*/ "
+      + (databaseCollation.map { "/*database \($0.name)*/ " } ?? "")
       + (collation.map { "/*collation \($0.name)*/ " } ?? "") + text
   }
 }

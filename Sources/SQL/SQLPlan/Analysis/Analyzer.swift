@@ -17,7 +17,7 @@ final class Analyzer: AnalyzerPart {
   var followsSession = false
   /// `RowDefaults.columns` by table.
   var rowDefaults: [ObjectID: [Int]] = [:]
-  var literalSets = CharacterSets.OfLiterals()
+  var literalWidths = CharacterSets.LiteralWidths()
   var latin1Uses = Latin1Bytes.Uses()
   var isInOlderExpression: Bool { expressionLevel == 0 }
   var hasRevisedColumns: Bool {

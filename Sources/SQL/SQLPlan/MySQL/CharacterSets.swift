@@ -5,15 +5,7 @@ import SQLTypes
 /// Finds the character sets of MySQL's texts, which their orders do not tell. A width is a `MySQLCollation.width`, or 0 if unknown.
 struct CharacterSets: AnalyzerPart {
   /// What a statement says about its literals. Their types cannot hold it, because literals take the types of other values.
-  struct OfLiterals {
-    var widths: [StoredValue: UInt8] = [:]
-    /// Whether the client has sent more than ASCII under `SET NAMES binary`.
-    var haveBytes = false
-
-    mutating func note(_ text: StoredValue, in collation: MySQLCollation) {
-      if collation == .binary { haveBytes = true } else { widths[text] = collation.width }
-    }
-  }
+  typealias LiteralWidths = [StoredValue: UInt8]
 
   let analyzer: Analyzer
   private var literals: Literals { analyzer.literals }
@@ -49,6 +41,8 @@ struct CharacterSets: AnalyzerPart {
         && (areRevised && isKnown || text.type.collation == .padded)
     }
     guard areRevised else { return own < other && other > 2 && isBesideColumn }
+    // Where MySQL refuses the mix with a program's variable, the column keeps its collation and its index.
+    if own == other { return isBesideColumn && text.relations.isEmpty && Self.order(of: text) != .padded }
     // An older latin1 column can hold all of Unicode.
     return own < other && (isBesideColumn || own != 2 || text.type.hasLatin1Bytes)
   }
@@ -71,8 +65,11 @@ struct CharacterSets: AnalyzerPart {
       case .constant: return text.isVariableText ? text.type.collation?.width ?? 0 : 0
       case .call(let call) where call.givesImplicitCollation: return call.type.collation?.width ?? 0
       case .call(let call) where call.givesJSONText: return 0
-      case .call(let call) where call.isRoutine: return width(ofDeclared: text)
-      case .parameter: return width(ofDeclared: text)
+      case .call(let call) where call.isRoutine: return call.type.collation?.width ?? 0
+      case .call(let call) where call.isEncoder && areRevised: return 1
+      case .parameter:
+        let isKnown = planner.session.variables?.hasDatabaseCollation == true
+        return Self.width(ofDeclared: typing.declaredType(of: text), hasDatabaseCollation: isKnown)
       case .column, .subquery:
         guard text.type.isFolded else { return 0 }
         return typing.declaredType(of: text)?.collation?.width
@@ -84,59 +81,34 @@ struct CharacterSets: AnalyzerPart {
     }.max() ?? 0
   }
 
-  /// A program's variable or result has the default collation unless it names another. MySQL then takes that of the database.
-  private func width(ofDeclared text: TypedExpression) -> UInt8 {
-    guard let declared = typing.declaredType(of: text)?.collation else { return 0 }
-    guard declared == .standard else { return declared.width }
-    let schema = planner.session.searchPath.last.flatMap { planner.image.schema(named: $0) }
-    return schema.map { planner.image.mysqlCollation(ofSchema: $0.id) } == declared ? declared.width : 0
+  /// That of a program's variable or result. In an older program, the default collation can stand for that of any database.
+  static func width(ofDeclared type: MySQLType?, hasDatabaseCollation: Bool) -> UInt8 {
+    type?.collation == .standard && !hasDatabaseCollation ? 0 : type?.collation?.width ?? 0
   }
 
   /// The width that a user variable takes from a value.
   func assignedWidth(of value: TypedExpression) -> UInt8 {
     guard value.kind == .text, mixed.isRevised else { return 0 }
-    if case let own = width(of: [value]), own > 0 { return own }
-    let isUUID = value.contains { $0.type.isUUID }
+    if case let own = width(of: [value]), own > 0 {
+      return own == 1 && literals.isInConnectionCharacterSet(value) ? connectionWidth : own
+    }
+    // In a program, USER() and system variables are parameters.
+    let isFromServer = value.contains { $0.type.isUUID || $0.type.collation?.width == 3 }
+    if isFromServer { return 3 }
     if value.type.hasLatin1Bytes || value.type == .latin1Literal { return 2 }
-    guard !isUUID, literals.isCoercible(value.unwrapped) else { return 0 }
+    guard literals.isCoercible(value.unwrapped) else { return 0 }
     let isJSON = value.contains { if case .call(let call) = $0 { call.givesJSONText } else { false } }
     if isJSON { return 4 }
-    return value.unwrapped.literal.flatMap { analyzer.literalSets.widths[$0] } ?? connectionWidth
+    return value.unwrapped.literal.flatMap { analyzer.literalWidths[$0] } ?? connectionWidth
   }
 
   /// A type with that width, for `MySQLValue.forVariable`.
   func assignedType(of value: TypedExpression) -> MySQLType? {
     guard value.kind == .text, mysql?.contains(.assigns) == true else { return nil }
-    if isSentAsBytes(value) { return MySQLType(.longblob) }
     guard value.type.isFolded || value.type == .unknown && !value.isNullLiteral,
       case let width = assignedWidth(of: value), width > 0
     else { return nil }
     return MySQLCollation.all.first { $0 != .binary && $0.width == width }.map(MySQLType(.longtext).completed)
-  }
-
-  // MARK: SET NAMES binary
-
-  /// Whether a text stands for the bytes that the client has sent. In UTF-8 and ASCII, that makes no difference.
-  func isSentAsBytes(_ value: TypedExpression) -> Bool {
-    analyzer.literalSets.haveBytes && (value.type == .text || value.type == .unknown) && !value.isNullLiteral
-      && value.literal?.textValue?.utf8.allSatisfy { $0 < 0x80 } != true && literals.areBytes
-      && literals.isInConnectionCharacterSet(value)
-  }
-
-  /// For a type in latin1, such a text has one character for each byte.
-  func read(_ value: TypedExpression, as type: SQLType) throws(SQLError) -> TypedExpression {
-    guard isSentAsBytes(value), type.hasLatin1Bytes,
-      let text = try latin1.text(typing.converted(value, to: .bytea), as: type)
-    else { return value }
-    // With this collation, it is not read a second time.
-    return typing.retyped(text, .text.with(collation: type.collation))
-  }
-
-  /// The same for the operands of a comparison or function.
-  func besideLatin1(_ values: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
-    guard analyzer.literalSets.haveBytes, values.contains(where: \.type.hasLatin1Bytes) else { return values }
-    let type = SQLType.text.with(collation: try typing.mysqlCollation(values))
-    return try values.map { value throws(SQLError) in try read(value, as: type) }
   }
 
   /// Whether the columns among these values are in latin1, where all bytes are characters.

@@ -101,7 +101,7 @@ extension ExpressionAnalyzer {
       return mixed.sessionValue(isVariable ? typing.userVariable(value) : value, isVariable: isVariable)
     }
     if name == StoredFunctions.groupRow { return try StoredFunctions(analyzer: analyzer).groupRow(call, scope) }
-    let arguments = try analyzer.literals.arguments(characterSets.besideLatin1(all(call.arguments, scope)), of: name)
+    let arguments = try analyzer.literals.arguments(all(call.arguments, scope), of: name)
     if name == "_declared", let type = arguments.last?.literal?.textValue.flatMap(MySQLType.init(encoded:)) {
       return typing.declaring(
         try typing.fitted(arguments[0], type, analyzer.available(type.stored), column: "", []), as: type)

@@ -87,7 +87,7 @@ struct Literals: AnalyzerPart {
     switch text {
     case .call(let call) where call.isRoutine || call.declared?.collation != nil: return false
     case .call(let call) where call.givesImplicitCollation: return false
-    case .call(let call) where Self.encoders.contains(call.signature.name): return true
+    case .call(let call) where call.isEncoder: return true
     case _ where isCoercible(text): return text.type.collation ?? .binary == .binary
     case .call, .coalesce, .caseWhen:
       return text.children.allSatisfy { $0.kind == .text ? isInConnectionCharacterSet($0) : isCoercible($0) }
@@ -95,8 +95,7 @@ struct Literals: AnalyzerPart {
     }
   }
 
-  /// Their results do not take the character set of their arguments.
-  private static let encoders = ["hex", "md5", "sha", "sha1", "sha2", "to_base64"].flatMap {
+  fileprivate static let encoders = ["hex", "md5", "sha", "sha1", "sha2", "to_base64"].flatMap {
     [$0, $0 + MySQLFunction.revisedSuffix]
   }
 
@@ -153,6 +152,11 @@ struct Literals: AnalyzerPart {
     if case .commonTable(let id) = analyzer.rangeTable[relation].source { query = query ?? analyzer.firstTerms[id] }
     return query.flatMap { index < $0.columns.count ? ($0, index) : nil }
   }
+}
+
+extension TypedExpression.Call {
+  /// Whether it is a function such as MD5, which gives ASCII whatever the character set of its arguments is.
+  var isEncoder: Bool { Literals.encoders.contains(signature.name) }
 }
 
 extension Analyzer {

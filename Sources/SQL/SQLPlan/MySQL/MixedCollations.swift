@@ -12,13 +12,8 @@ struct MixedCollations: AnalyzerPart {
 
   /// Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
   func collation(_ values: [TypedExpression], isCompared: Bool) throws(SQLError) -> TextCollation? {
-    let texts = values.filter { $0.kind == .text }
-    let strong = strongest(characterSets.withoutNarrower(texts))
-    if isCompared, texts.count > 1, strong.allSatisfy({ $0.hasImplicitCollation && !$0.hasExplicitCollation }),
-      analyzer.mysqlSettings.collation == 0
-    {
-      throw SQLError(mysql: 1273, "This comparison needs collation_connection. Set it to one that SHOW COLLATION lists")
-    }
+    let texts = characterSets.withoutNarrower(values.filter { $0.kind == .text })
+    let strong = strongest(texts)
     let found =
       try strong.isEmpty ? literals.collations(of: texts, isCompared: isCompared) : typing.collations(of: strong)
     // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
@@ -118,8 +113,8 @@ struct MixedCollations: AnalyzerPart {
     case ("_introduced", 2):
       guard isRevised, let text = a[0].literal, let name = a[1].literal?.textValue else { return a[0] }
       let collation = try MySQLCollation.named(name)
-      analyzer.literalSets.note(text, in: collation)
-      return collation == .binary || collation.order == literals.collation || a[0].type == .latin1Literal
+      analyzer.literalWidths[text] = collation.width
+      return collation.order == literals.collation || a[0].type == .latin1Literal
         ? a[0] : .constant(text, .text.with(collation: collation.order))
     case ("json_unquote", 1) where isRevised, ("json_quote", 1) where isRevised && !a[0].kind.isNumber:
       return try typing.mysqlFunction(name, a, as: .text.with(collation: .padded))
@@ -131,8 +126,7 @@ struct MixedCollations: AnalyzerPart {
         return try typing.mysqlCast(a[0], to: MySQLType(type.length == nil ? .longblob : .binary, length: type.length))
       }
       let characterSet = collation.isDefault ? nil : try MySQLCollation.of(characterSet: collation.characterSet)
-      let value = try CharacterSetCalls(analyzer: analyzer).recoded(
-        characterSets.read(a[0], as: type.stored), to: characterSet)
+      let value = try CharacterSetCalls(analyzer: analyzer).recoded(a[0], to: characterSet)
       let width = type.cast == .toConnection ? characterSets.connectionWidth : collation.width
       return implicit(try typing.mysqlCast(value, to: type), collation.order.with(width: width))
     default: return nil
@@ -143,8 +137,8 @@ struct MixedCollations: AnalyzerPart {
   func sessionValue(_ value: TypedExpression, isVariable: Bool) -> TypedExpression {
     guard value.kind == .text, isRevised else { return value }
     if case .parameter = value, isVariable { return implicit(value, value.type.collation) }
-    if !isVariable, mysql?.contains(.assigns) == true, let text = value.literal {
-      analyzer.literalSets.widths[text] = 3
+    if !isVariable, analyzer.clause != .values, let text = value.literal {
+      analyzer.literalWidths[text] = 3
     }
     guard value.type == .unknown, value.type.collation == nil, !value.isNullLiteral,
       literals.collation.isLatin1 || literals.areBytes && !isVariable

@@ -3,7 +3,7 @@ import SQLTypes
 
 /// The variables of a MySQL session that plans depend on. Unlike a `MySQLMode`, they are not stored with views and programs.
 package struct MySQLSettings: Sendable, Hashable {
-  /// The number of `collation_connection`; nil for the default, and 0 for one that Kunlog lacks.
+  /// The number of `collation_connection`; nil for the default.
   package var collation: Int?
   /// `group_concat_max_len`, if it is below its default.
   package var groupConcatLimit: Int?

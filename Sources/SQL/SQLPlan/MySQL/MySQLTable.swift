@@ -230,8 +230,9 @@ extension Image {
   package static let collationComment = "Default collation: "
 
   package func mysqlCollation(ofSchema id: ObjectID) -> MySQLCollation {
-    let line = String(comment(on: id)?.prefix { $0 != "\n" } ?? "")
-    return MySQLCollation.all.first { line == Self.collationComment + $0.name } ?? .standard
+    guard let text = comment(on: id), text.hasPrefix(Self.collationComment) else { return .standard }
+    let name = String(text.dropFirst(Self.collationComment.count).prefix { $0 != "\n" })
+    return MySQLCollation.all.first { $0.name == name } ?? .standard
   }
 
   package func mysqlComment(ofSchema id: ObjectID) -> String {

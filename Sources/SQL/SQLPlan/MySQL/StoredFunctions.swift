@@ -40,7 +40,8 @@ struct StoredFunctions: AnalyzerPart {
       function.volatility = .volatile
     }
     let result = expressions.resolved(function.result ?? .void)
-    let collation = planner.image.available(head.result?.collation?.order ?? .general)
+    let width = CharacterSets.width(ofDeclared: head.result, hasDatabaseCollation: head.databaseCollation != nil)
+    let collation = planner.image.available(head.result?.collation?.order ?? .general).with(width: width)
     let typed = RoutineCall(
       function: function, arguments: arguments, places: [],
       result: result.category == .string ? result.with(collation: collation) : result)

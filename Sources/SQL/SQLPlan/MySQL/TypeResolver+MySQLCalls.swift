@@ -232,8 +232,8 @@ extension TypeResolver {
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))
     case ("_assign", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: true)
-      let isBinary = a[1].kind == .bytes || characterSets.isSentAsBytes(a[1])
-      let value = try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: isBinary ? .bytea : .text)
+      let value =
+        try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       let width = characterSets.assignedWidth(of: a[1])
       let order = try value.kind == .text && mixed.isRevised ? mysqlCollation([a[1]])?.with(width: width) : nil
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base.with(collation: order) }

@@ -54,8 +54,7 @@ extension TypeResolver {
   func convertedBranch(_ value: TypedExpression, to type: SQLType) throws(SQLError) -> TypedExpression {
     if type == .finestDecimal, value.type == type { return shown(unrounded(value), as: type) }
     let result = try converted(
-      type.isUUID && analyzer.hasMySQLOrders ? uuids.converted(value, to: type) : characterSets.read(value, as: type),
-      to: type)
+      type.isUUID && analyzer.hasMySQLOrders ? uuids.converted(value, to: type) : value, to: type)
     guard result.type != value.type, value.kind.isNumber else { return result }
     return declaring(result, as: commonDeclaredType([value], type))
   }
@@ -184,7 +183,7 @@ extension TypeResolver {
 
   /// The values in a type in which they can be compared. Literals give way to columns.
   func comparable(_ written: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
-    let operands = try characterSets.besideLatin1(MixedComparisons(analyzer: analyzer).withPlainLiterals(written))
+    let operands = MixedComparisons(analyzer: analyzer).withPlainLiterals(written)
     let values = try withFullYears(uuids.converted(HexadecimalStrings(analyzer: analyzer).compared(operands)))
     let type = try comparisonType(values)
     if MySQLValue.Kind(type).isTemporal { return try dateConversions.comparable(values, as: type, by: symbol) }
@@ -311,7 +310,6 @@ extension TypeResolver {
     // A generated column keeps its results, whichever dialect writes the row.
     let isRevised = analyzer.hasRevisedColumns && mysql != nil && analyzer.clause != .generation
     if isRevised {
-      source = try characterSets.read(source, as: stored)
       source = try stored == .bytea ? latin1.marked(source) : latin1.text(source, as: stored) ?? source
     }
     source = withHiddenDigits(source) ?? source

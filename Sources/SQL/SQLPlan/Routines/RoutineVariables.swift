@@ -31,6 +31,8 @@ package struct RoutineVariables: Sendable, Hashable {
   package var rowTable: ObjectID?
   /// The program's `MySQLSettings.collation`.
   package var collation: Int?
+  /// False in a stored program without `MySQLProgram.databaseCollation`.
+  package var hasDatabaseCollation = false
   /// The declared types of the fields of its row variables, by slot.
   package var fieldTypes: [Int: [MySQLType?]] = [:]
 

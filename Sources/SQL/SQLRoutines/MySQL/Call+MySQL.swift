@@ -169,7 +169,11 @@ extension Call {
       if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
       if names[place] == "@@sql_mode", let modeText { value = .text(modeText) }
       let isText = MySQLValue.Kind(value.type) == .text
-      let type = isText ? SQLType.text.with(collation: value.type.collation ?? .general) : value.type
+      var type = isText ? SQLType.text.with(collation: value.type.collation ?? .general) : value.type
+      // The server's own texts are in `utf8mb3`.
+      if isText, !names[place].hasPrefix("@") || names[place].hasPrefix("@@") {
+        type.collation = type.collation?.with(width: 3)
+      }
       let former = variables[sql.sessionSlots[place]].type.collation
       if former != type.collation || former?.width != type.collation?.width { forgetPlans() }
       set(sql.sessionSlots[place], Value(value.value, type))

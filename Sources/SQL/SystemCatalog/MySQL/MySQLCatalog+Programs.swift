@@ -33,7 +33,8 @@ extension MySQLCatalog {
       "definer": .text(program.definer), "sql_mode": .text(program.definition.modeText),
       "character_set_client": .text("utf8mb4"),
       "collation_connection": .text((program.definition.collation ?? .standard).name),
-      "database_collation": .text(image.mysqlCollation(ofSchema: program.function.schemaID).name),
+      "database_collation": .text(
+        (program.definition.databaseCollation ?? image.mysqlCollation(ofSchema: program.function.schemaID)).name),
     ]
     row.add(more)
     return row

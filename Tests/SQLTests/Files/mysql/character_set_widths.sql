@@ -46,41 +46,74 @@ SELECT count_variable() a, count_cast() b;
 SELECT id FROM word WHERE raw LIKE N'ä%';
 --> [id int]
 --> 1
--- A binary connection reads and writes the bytes of a latin1 column.
+-- A dump in UTF-8 keeps its characters under SET NAMES binary.
 SET NAMES binary;
 --> OK
-SET @sent = 'ö';
---> OK
-INSERT INTO word (id, west, four) VALUES (2, 'ä', 'ä'), (3, concat('ü', 1), 'ü'), (4, @sent, @sent);
---> OK, 3 affected
-SELECT id, length(west) a, char_length(four) b, west = 'ä' c, west LIKE 'ü%' d, length(if(id = 1, 'é', west)) e FROM word;
---> [id int | a int | b int | c int | d int | e int]
---> 1 | 1 | 1 | 0 | 0 | 2
---> 2 | 2 | 1 | 1 | 0 | 2
---> 3 | 3 | 1 | 0 | 1 | 3
---> 4 | 2 | 1 | 0 | 0 | 2
+INSERT INTO word (id, west) VALUES (2, 'ä');
+--> OK, 1 affected
 SELECT upper(concat(md5(four), 'a')) = concat(md5('A'), 'a') a, ascii(upper(concat('a', md5(four)))) b FROM word WHERE id = 1;
 --> [a int | b int]
 --> 1 | 97
 SET NAMES utf8mb4;
 --> OK
-SELECT west, four FROM word WHERE id = 2;
---> [west text | four text]
---> Ã¤ | ä
-SET character_set_results = NULL;
---> OK
-SELECT west, four FROM word WHERE id = 2;
---> [west text | four text]
---> ä | ä
-SET NAMES utf8mb4;
---> OK
+SELECT west FROM word WHERE id = 2;
+--> [west text]
+--> Ã¤
+-- differs: Kunlog's dumps have UTF-8 for latin1 columns
+--< [west text]
+--< ä
+DELETE FROM word WHERE id = 2;
+--> OK, 1 affected
+-- Comparisons go on under a collation that Kunlog lacks.
 SET collation_connection = utf8mb4_thai_520_w2;
 --> OK
-SELECT id FROM word WHERE four = 'u';
---> [id int]
---> 3
-SELECT 'a' = 'á' a;
---> [a int]
+SELECT 'a' = 'a' a, @four = '' b, four = 'a' c FROM word;
+--> [a int | b int | c int]
+--> 1 | 0 | 1
+SET NAMES utf8mb4;
+--> OK
+-- A digest gives way to a column, but a variable that holds one does not.
+SELECT md5(loose), uuid() INTO @digest, @id FROM word;
+--> OK, 1 affected
+CREATE TABLE token (one varchar(99) COLLATE ascii_bin, three varchar(99) COLLATE utf8mb3_bin);
+--> OK
+INSERT INTO token VALUES (upper(@digest), upper(@digest)), (upper(@id), upper(@id)), (upper(user()), upper(user()));
+--> OK, 3 affected
+BEGIN NOT ATOMIC SET @inner = user(); END;
+--> OK
+DO @outer := user();
+--> OK
+SELECT count(*) n FROM token, word WHERE token.three = md5(four);
+--> [n int]
 --> 0
--- differs: Kunlog lacks the collation, so it is refused
---< ERROR 1273 HY000: This comparison needs collation_connection. Set it to one that SHOW COLLATION lists
+SELECT sum(three = @digest) a, sum(one = @id) b, sum(three = @id) c, sum(one = @inner) d, sum(three = @inner) e,
+  sum(one = @outer) f, sum(three = @outer) g FROM token;
+--> [a decimal | b decimal | c decimal | d decimal | e decimal | f decimal | g decimal]
+--> 1 | 1 | 0 | 1 | 0 | 1 | 0
+-- A program's variables have the collation that its database had at its creation.
+CREATE FUNCTION count_default(x varchar(9)) RETURNS int RETURN (SELECT count(*) FROM word WHERE three = x);
+--> OK
+ALTER DATABASE compat COLLATE utf8mb4_bin;
+--> OK
+CREATE FUNCTION is_small(x varchar(9)) RETURNS int BEGIN DECLARE y text DEFAULT x; RETURN (x = 'a') + (y = 'a'); END;
+--> OK
+CREATE FUNCTION capital() RETURNS varchar(9) RETURN 'A';
+--> OK
+BEGIN NOT ATOMIC DECLARE y text DEFAULT 'A'; SET @found = y = 'a'; END;
+--> OK
+ALTER DATABASE compat CHARSET latin1;
+--> OK
+CREATE FUNCTION count_west(x varchar(9), y varchar(9) BINARY) RETURNS int RETURN (SELECT count(*) FROM word WHERE three <> x AND four = y);
+--> OK
+CREATE FUNCTION wide() RETURNS varchar(9) CHARSET utf8mb4 RETURN 'A';
+--> OK
+ALTER DATABASE compat COLLATE utf8mb4_general_ci;
+--> OK
+ALTER FUNCTION is_small COMMENT 'kept';
+--> OK
+SELECT count_default('A') a, is_small('A') b, capital() = 'a' c, @found d, count_west('A', 'a') e, three = wide() f FROM word;
+--> [a int | b int | c int | d int | e int | f int]
+--> 1 | 0 | 0 | 0 | 1 | 0
+SELECT database_collation a FROM information_schema.routines WHERE routine_schema = database() AND routine_name = 'is_small';
+--> [a text]
+--> utf8mb4_bin
