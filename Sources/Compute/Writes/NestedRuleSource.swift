@@ -32,18 +32,13 @@ final class NestedRuleSource: RuleSource {
     outer.drawsValues(reading: outerReads(reads, target))
   }
 
-  /// Sets the session's `ruleRows` for a step that reads these columns of the command's target. Returns `drawn` of
-  /// `RuleCommand.checkedRows`.
-  func computeRows(reading reads: [Int: Int], of target: TableDefinition) async throws -> Int {
+  /// Sets the session's `ruleRows` for a step that reads these columns of the command's target.
+  func computeRows(reading reads: [Int: Int], of target: TableDefinition) async throws {
     let inner = (session.scope, session.routines.statement)
     (session.scope, session.routines.statement) = (context.scope, context.statement)
     session.routines.ruleRows = context.rows
     defer { if context.scope?.cancellation.isOver != true { (session.scope, session.routines.statement) = inner } }
-    do {
-      let (rows, drawn) = try await outer.checkedRows(reading: outerReads(reads, target))
-      session.routines.ruleRows = rows
-      return drawn
-    } catch {
+    do { session.routines.ruleRows = try await outer.checkedRows(reading: outerReads(reads, target)) } catch {
       failure = error
       throw SQLError(.internalError, "the statement that fired rule \"\(outer.rule.name)\" has failed")
     }

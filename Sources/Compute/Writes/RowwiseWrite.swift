@@ -214,7 +214,7 @@ package final class RowwiseWrite {
   }
 
   /// The tables that the statements of routines may have changed while the body ran.
-  func tablesChanged(by body: () async throws -> Void) async throws -> Set<ObjectID> {
+  private func tablesChanged(by body: () async throws -> Void) async throws -> Set<ObjectID> {
     let earlier = exchange(&scope.changedByRoutines, with: [])
     defer { scope.changedByRoutines.formUnion(earlier) }
     try await body()

@@ -4,7 +4,6 @@ import Queries
 import RowStreams
 import SQLPlan
 import SQLRoutines
-import SQLTree
 import SQLTypes
 import SessionCore
 import SessionModel
@@ -18,50 +17,24 @@ struct RuleCommand {
   let place: Int
   /// The write of the rule's table, then those of its child tables.
   let writes: [RowwiseWrite]
-  /// See `RulePlan.Command.copying`.
-  var isCopying = false
 
   private var session: SessionState { rules.session }
-  var command: RulePlan.Command { command(in: rules.plan) }
-
-  private func command(in plan: RowwisePlan) -> RulePlan.Command {
-    isCopying ? plan.rules.commands[place].copying[0].command : plan.rules.commands[place]
-  }
+  var command: RulePlan.Command { rules.plan.rules.commands[place] }
 
   func run() async throws {
     let (text, rule) = (command.text, rule)
     guard let statement = try await session.interpreting({ try $0.command(text, of: rule) }) else { return }
-    var count = try await runCopying(statement)
-    if count == nil, firesRules(statement) { count = try await runThroughRules(statement) }
-    if count == nil { count = try await runAlone(statement) }
-    if let count, rules.replacesAll, rule.takesRowCount(from: statement) { writes[0].outcome.affected = count }
+    let count = if let nested = try await runThroughRules(statement) { nested } else { try await runAlone(statement) }
+    if rules.replacesAll, rule.takesRowCount(from: statement) { writes[0].outcome.affected = count }
   }
 
-  /// Runs the command with `CopiedValues`; nil if it needs none, or cannot have them.
-  private func runCopying(_ given: NestedStatement) async throws -> Int? {
-    guard let values = command.copying.first?.values, !writes.contains(where: { command(in: $0.plan).copying.isEmpty })
-    else { return nil }
-    let (isNested, routines) = (firesRules(given), Set(values.routines(in: session.image).map(\.id)))
-    // A further rule would compute a value of the INSERT's query even if it does not read the value.
-    if isNested, values.readsOldRow, case .insert = given.tree { return nil }
-    guard
-      try await session.interpreting({
-        try values.callsNextValue || $0.mayUseSequences(routines) || $0.mayWrite(routines)
-      })
-    else { return nil }
-    var (copying, statement) = (self, given)
-    copying.isCopying = true
-    statement.variables?.copiedValues = values.bound(writes[0].parameters)
-    return try await isNested ? copying.runThroughRules(statement) : copying.runAlone(statement)
-  }
-
-  /// nil if it has `CopiedValues` but cannot join its rows.
-  private func runAlone(_ statement: NestedStatement) async throws -> Int? {
-    let (rows, drawn) = try await checkedRows(reading: command.reads)
-    let isNeeded = rows.rowCount > 0 || mayActWithoutRows(statement)
-    guard let count = isNeeded ? try await running(with: rows, from: nil, { try await run(statement, for: rows) }) : 0
-    else { return nil }
-    if (statement.tree.insertsValues ? rows.rowCount : count) < drawn { throw rules.unusedValues(of: rule) }
+  private func runAlone(_ statement: NestedStatement) async throws -> Int {
+    let sequences = session.sequences.values
+    let rows = try await checkedRows(reading: command.reads)
+    let hasDrawn = session.sequences.values != sequences
+    guard rows.rowCount > 0 || mayActWithoutRows(statement) else { return 0 }
+    let count = try await running(with: rows, from: nil) { try await run(statement, for: rows) }
+    if hasDrawn, count < rows.rowCount { warnOfSkippedNumbers() }
     if count > rows.rowCount, drawsValues(reading: command.reads) {
       // A join has read the values of one row several times.
       _ = try await checkedRows(reading: command.reads.mapValues { 2 * $0 })
@@ -69,12 +42,12 @@ struct RuleCommand {
     return count
   }
 
-  /// Whether the command fires further rules, each of whose steps computes this command's rows anew.
-  private func firesRules(_ statement: NestedStatement) -> Bool {
+  /// Runs a command that fires further rules, each of whose steps computes this command's rows anew; nil for other commands.
+  private func runThroughRules(_ statement: NestedStatement) async throws -> Int? {
     let (image, active) = (session.image, session.routines.runningRules + [rule.id])
     guard let name = statement.tree.writtenRelation, let schema = image.schema(named: name.schema ?? "pg_temp"),
       let target = image.relation(named: name.name, in: schema.id)
-    else { return false }
+    else { return nil }
     let event: Trigger.Kind =
       switch statement.tree {
       case .insert: .insert
@@ -84,17 +57,28 @@ struct RuleCommand {
     let further = [[.row, .rule], [.row, .rule, .instead]].flatMap {
       writes[0].writes.triggers.armed($0, event, on: target.id)
     }
-    return !further.isEmpty && !further.contains { active.contains($0.id) || image.isFormerRule($0.id, $0.trigger) }
-  }
-
-  /// nil if it cannot join its rows.
-  private func runThroughRules(_ statement: NestedStatement) async throws -> Int? {
+    guard !further.isEmpty,
+      !further.contains(where: { active.contains($0.id) || image.isFormerRule($0.id, $0.trigger) })
+    else { return nil }
     let source = NestedRuleSource(self, statement)
+    let mayLeaveOutRows = event != .insert || further.contains { !$0.trigger.condition.isEmpty }
+    let sequences = session.sequences.values
+    defer { if mayLeaveOutRows, session.sequences.values != sequences { warnOfSkippedNumbers() } }
     do {
       return try await running(with: rules.emptyRows(), from: source) {
         try await session.interpreting { try $0.runJoined(statement) }
       }
     } catch { throw source.failure ?? error }
+  }
+
+  /// A command gets its rows complete. PostgreSQL computes NEW only for those that the command's own conditions leave.
+  private func warnOfSkippedNumbers() {
+    guard drawsValues(reading: command.reads) else { return }
+    session.report(
+      .warning(
+        .warning, "rule \"\(rule.name)\" may have drawn sequence values for rows that its command leaves out",
+        detail: "The sequence can have gaps that it would not have in PostgreSQL.",
+        hint: "Use a trigger instead of the rule."))
   }
 
   private func running<Result>(with rows: RowStore, from source: NestedRuleSource?, _ body: () async throws -> Result)
@@ -110,9 +94,8 @@ struct RuleCommand {
     return try await body()
   }
 
-  private func run(_ statement: NestedStatement, for rows: RowStore) async throws -> Int? {
+  private func run(_ statement: NestedStatement, for rows: RowStore) async throws -> Int {
     let rule = rule
-    if isCopying { return try await session.interpreting { try $0.runJoined(statement) } }
     if rows.rowCount != 1, let count = try await session.interpreting({ try $0.runJoined(statement) }) { return count }
     var count = 0
     let source = rows.source()
@@ -149,30 +132,24 @@ struct RuleCommand {
     !rules.varyingColumns(reads).isEmpty || rules.outer?.drawsValues(reading: reads, of: rules.plan.table) == true
   }
 
-  /// Throws 0A000 if a value that is read several times varies. `drawn` counts the rows for which it or an outer statement has drawn
-  /// from a sequence. PostgreSQL does so only for those that the command uses.
-  func checkedRows(reading reads: [Int: Int]) async throws -> (rows: RowStore, drawn: Int) {
-    var drawn = try await rules.outer?.computeRows(reading: withCondition(reads), of: rules.plan.table) ?? 0
-    let sequences = session.sequences.values
+  /// Throws 0A000 if a value that is read several times varies.
+  func checkedRows(reading reads: [Int: Int]) async throws -> RowStore {
+    try await rules.outer?.computeRows(reading: withCondition(reads), of: rules.plan.table)
     let rows = try await rows(reading: reads)
-    if session.sequences.values != sequences, !rules.plan.rules.drawingColumns.isDisjoint(with: reads.keys) {
-      drawn = max(drawn, rules.plan.rules.earlyEffects == .once ? min(1, rows.rowCount) : rows.rowCount)
-    }
     // A search may compute one value for both the condition and the command.
     let counts =
       if case .found = command.rows, rules.plan.rules.conditionValues[rule.id] == nil { withCondition(reads) } else {
         reads
       }
     try await refuseVarying(rules.varyingColumns(counts).filter { counts[$0] != 1 }, in: rows, reading: reads)
-    return (rows, drawn)
+    return rows
   }
 
   /// Those that meet the rule's condition.
   private func rows(reading reads: [Int: Int]) async throws -> RowStore {
     let store = rules.emptyRows()
-    try await rules.step(of: writes[0]) {
+    try await writes[0].seeingEarlierSteps {
       for write in writes { try await addRows(of: write, reading: reads, to: store) }
-      return store.rowCount > 0
     }
     return store
   }
@@ -184,7 +161,7 @@ struct RuleCommand {
     func addIfApplying(_ rows: [[StoredValue]]) async throws {
       try await add(zip(rows, rules.applies(rule, to: rows)).filter(\.1).map(\.0))
     }
-    switch (command(in: write.plan).rows, rules.keptRows?.source()) {
+    switch (write.plan.rules.commands[place].rows, rules.keptRows?.source()) {
     case (_, let kept?): while let rows = try await kept.next()?.rows { try await addIfApplying(rows) }
     case (.inserted, nil):
       try await write.forEachProposal {
@@ -196,7 +173,7 @@ struct RuleCommand {
       try await write.forEachSlice(of: write.lockedRows(search, write.parameters), search, keepsRepeated: true) {
         for group in rules.groups(of: $0) {
           let changes = try await rules.filter(group, where: rule, applies: true, write)
-          try await add(rules.rows(write.computing(command(in: write.plan).values, for: changes), of: write))
+          try await add(rules.rows(write.computing(write.plan.rules.commands[place].values, for: changes), of: write))
         }
       }
     case (.withoutTable(let query), nil):
@@ -224,16 +201,5 @@ struct RuleCommand {
     var sum = 0
     while let batch = try await source.next()?.rows { for row in batch { sum &+= row[place].hashValue } }
     return sum
-  }
-}
-
-extension Statement {
-  /// Such a command uses all rows of its rule.
-  fileprivate var insertsValues: Bool {
-    if case .insert(let insert) = self, case .query(let query) = insert.source, case .values = query.body {
-      true
-    } else {
-      false
-    }
   }
 }

@@ -27,10 +27,6 @@ final class WriteRules {
   let outer: NestedRuleSource?
   /// The tablet and key of the last row that no rule has replaced.
   private var lastUnreplaced: [StoredValue] = []
-  /// The number of an UPDATE's or DELETE's rows that no rule has replaced.
-  private var unreplacedCount = 0
-  /// A rule whose condition has left out rows in the running `step`.
-  private var filteringRule: ArmedTrigger?
 
   private init?(_ write: RowwiseWrite) {
     guard write.hasTriggers, let event = write.plan.events.first else { return nil }
@@ -78,14 +74,9 @@ final class WriteRules {
     if !isInsert { try await runCommands(of: all) }
     if case .rows(.query, _) = first.plan.source { _ = first.scope.sharedSnapshot(isNeeded: true) }
     let remaining = all.filter { write in write.rules.map { !$0.replacesAll || !$0.repeatsSource } ?? true }
-    if !remaining.isEmpty, let rules = first.rules {
-      let drawn = try await rules.outer?.computeRows(reading: rules.ownReads, of: rules.plan.table) ?? 0
-      try await rules.step(of: first) {
-        try await body(remaining)
-        return rules.unreplacedCount > 0
-      }
-      let used = !isInsert ? rules.unreplacedCount : rules.replacing.isEmpty ? drawn : first.outcome.offered
-      if used < drawn { throw rules.unusedValues(of: rules.armed[0]) }
+    if !remaining.isEmpty {
+      if let rules = first.rules { try await rules.outer?.computeRows(reading: rules.ownReads, of: rules.plan.table) }
+      try await first.seeingEarlierSteps { try await body(remaining) }
     }
     guard isInsert else { return }
     if !first.scope.hasParts { try await first.end.run() }
@@ -100,19 +91,6 @@ final class WriteRules {
         try await RuleCommand(rules: rules, rule: rule, place: place, writes: all.filter { $0.rules === rules }).run()
       }
     }
-  }
-
-  /// Runs the write, or finds the rows of a command; the body returns whether the rules' conditions have left any. If not, PostgreSQL
-  /// would not have run the subquery of `RulePlan.Effects.once`.
-  func step(of write: RowwiseWrite, _ body: () async throws -> Bool) async throws {
-    guard plan.rules.earlyEffects == .once else { return try await write.seeingEarlierSteps { _ = try await body() } }
-    let effects = LastingEffects(session)
-    defer { effects.end() }
-    var hasRows = false
-    let changed = try await write.tablesChanged { try await write.seeingEarlierSteps { hasRows = try await body() } }
-    guard let rule = filteringRule.take(), !hasRows else { return }
-    guard changed.isEmpty else { throw volatileSubquery(with: rule) }
-    effects.giveBackValues()
   }
 
   // MARK: The write's own rows
@@ -144,7 +122,6 @@ final class WriteRules {
       for rule in replacing { group = try await filter(group, where: rule, applies: false, write) }
       kept += try await write.computing(write.plan.rules.ownValues, for: group)
     }
-    unreplacedCount += kept.count
     return choosesAmongMatches ? kept.filter { exchange(&lastUnreplaced, with: $0.identity) != $0.identity } : kept
   }
 
@@ -217,9 +194,19 @@ final class WriteRules {
       effects == .forEachRow && kept.count < changes.count
         || !varyingColumns(plan.rules.conditionReads[rule.id] ?? [:]).isEmpty
     {
-      throw volatileSubquery(with: rule)
+      throw SQLError(
+        .featureNotSupported, "a volatile subquery in SET is not supported with the condition of rule \"\(rule.name)\"",
+        hint: "Compute its value in a statement of its own.")
     }
-    if kept.count < changes.count { filteringRule = rule }
+    // Another batch may still need the value.
+    if plan.rules.earlyEffects == .once, kept.isEmpty, !changes.isEmpty,
+      session.routines.warnedObjects.insert(rule.id).inserted
+    {
+      session.report(
+        .warning(
+          .warning, "a volatile subquery in SET ran before the condition of rule \"\(rule.name)\"",
+          detail: "If no row needs its value, sequences may give other numbers than in PostgreSQL."))
+    }
     return kept
   }
 
@@ -245,19 +232,6 @@ final class WriteRules {
   /// Leaves out dates and times, because two readings of the clock may well agree.
   func varyingColumns(_ reads: [Int: Int]) -> [Int] {
     reads.keys.filter { plan.rules.volatileColumns.contains($0) && !plan.table.columns[$0].type.isTemporal }.sorted()
-  }
-
-  private func volatileSubquery(with rule: ArmedTrigger) -> SQLError {
-    SQLError(
-      .featureNotSupported, "a volatile subquery in SET is not supported with the condition of rule \"\(rule.name)\"",
-      hint: "Compute its value in a statement of its own.")
-  }
-
-  func unusedValues(of rule: ArmedTrigger) -> SQLError {
-    SQLError(
-      .featureNotSupported, "this use of a sequence is not supported with rule \"\(rule.name)\", which leaves out rows",
-      detail: "The statement would draw numbers for rows that get none in PostgreSQL.",
-      hint: "Compute the value in a statement of its own, or use a trigger instead of the rule.")
   }
 
   func repeatedValue(of column: Int, in rule: ArmedTrigger) -> SQLError {

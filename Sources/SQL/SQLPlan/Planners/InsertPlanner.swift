@@ -22,18 +22,13 @@ struct InsertPlanner {
   /// Filled while rows are analysed, read when the SQL is written.
   private final class FittedColumns { var indexes: Set<Int> = [] }
 
-  /// The first row of VALUES, for the table's rules; nil unless `isRowwise`.
-  let firstRow: FirstRow?
-
-  final class FirstRow { var values: [TypedExpression]? }
-
   /// - Parameter known: for `RowwisePlanner`, which has found the table and needs rows with their final values.
   init(_ statement: InsertStatement, _ analyzer: Analyzer, isCopy: Bool = false, into known: TableDefinition? = nil)
     throws(SQLError)
   {
     self.analyzer = analyzer
     table = if let known { known } else { try analyzer.writtenTable(statement.table) }
-    (isRowwise, firstRow) = (known != nil, known.map { _ in FirstRow() })
+    isRowwise = known != nil
     var statement = statement
     if analyzer.variables != nil, case .query(var select) = statement.source, case .values(let rows) = select.body {
       select.body = .values(rows.map { $0.flatMap(analyzer.expressions.spread) })
@@ -171,7 +166,6 @@ struct InsertPlanner {
       typedRows.append(typed)
       parameterRows.append(parameters)
     }
-    firstRow?.values = typedRows.first
     let variables = VariableOrder(analyzer: analyzer)
     let keepsOrder = typedRows.contains { row in !variables.columns(given) { row[$0] }.isEmpty }
     guard readsTables || keepsOrder else { return .values(parameterRows) }

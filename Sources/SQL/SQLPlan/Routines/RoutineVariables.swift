@@ -13,8 +13,6 @@ package struct RoutineVariables: Sendable, Hashable {
   package var tables: [String: ObjectID]
   /// In a rule: the owner of its relation, whose privileges count as in a view.
   package var ruleOwner: ObjectID?
-  /// Used only with `RuleRows`.
-  package var copiedValues: CopiedValues?
   /// Whether NEW and OLD are columns of `RuleRows` instead of variables.
   var joinsRuleRows: Bool { ruleOwner != nil && names.isEmpty && !types.isEmpty }
   /// Whether the statement is part of a `StoredBody`.
@@ -47,17 +45,14 @@ package struct RoutineVariables: Sendable, Hashable {
       right.names, right.conflict, right.tables, right.ruleOwner, right.isBound
     )
       && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
-      && left.fieldTypes == right.fieldTypes && left.copiedValues == right.copiedValues
+      && left.fieldTypes == right.fieldTypes
       && left.formerFunctionLevel == right.formerFunctionLevel && left.collation == right.collation
       && left.literalSettings == right.literalSettings && left.declaredCollations == right.declaredCollations
       && left.callCollation == right.callCollation
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) && $0.collation == $1.collation }
   }
 
-  package func hash(into hasher: inout Hasher) {
-    hasher.combine(types)
-    if let copiedValues { hasher.combine(copiedValues) }
-  }
+  package func hash(into hasher: inout Hasher) { hasher.combine(types) }
 
   /// What $1, $2 … stand for.
   package var places: [(slot: Int, field: Int?)] {

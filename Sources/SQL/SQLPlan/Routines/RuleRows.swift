@@ -63,10 +63,9 @@ package enum RuleRows {
     for field in fields { analyzer.typing.use(field.type) }
     let id = analyzer.rangeTable.add(
       RangeTable.Entry(name: name, columns: columns, source: .virtual(VirtualRelation(given: name, columns))))
-    let copied = analyzer.variables?.copiedValues?.expressions(over: id, firstOld: fields.count, analyzer)
     let items = [("new", 0), ("old", fields.count)].map { row, first in
       let named = zip(fields, first...).map {
-        Scope.Column(name: $0.name, expression: copied?[$1] ?? analyzer.writes.column($1, of: id))
+        Scope.Column(name: $0.name, expression: analyzer.writes.column($1, of: id))
       }
       return Scope.Item(name: row, columns: named, visibleColumns: [])
     }

@@ -13,8 +13,6 @@ package struct RulePlan: Sendable {
     package var rows = Rows.inserted
     /// See `conditionValues`.
     package var values: RowwisePlan.LateValues?
-    /// The same command, if any, that computes `drawingColumns` itself and so does not read them.
-    package var copying: [(values: CopiedValues, command: Command)] = []
   }
 
   package enum Rows: Sendable {
@@ -31,8 +29,6 @@ package struct RulePlan: Sendable {
   package var conditionReads: [ObjectID: [Int: Int]] = [:]
   /// The columns of NEW whose value is computed only where it is read.
   package var volatileColumns: Set<Int> = []
-  /// Those of them that may use a sequence.
-  package var drawingColumns: Set<Int> = []
   /// If a rule has a condition, the searches of an UPDATE leave out volatile values. The condition computes those that it reads. Then
   /// the command, or the UPDATE itself, computes its own for the remaining rows.
   package var conditionValues: [ObjectID: RowwisePlan.LateValues] = [:]

@@ -28,12 +28,7 @@ struct RulePlanner {
     case .query(_, let slots), .rows(let slots):
       for case (let column, .value(let value)) in slots.enumerated() where value.isVolatile { volatile.append(column) }
     }
-    var values: [Int: TypedExpression] = [:]
-    for column in volatile {
-      // There is none for a default that reads other columns.
-      values[column] = inserter.firstRow?.values?[column] ?? (try? analyzer.writes.defaultValue(table.columns[column]))
-    }
-    var plan = try plan(volatileColumns: Set(volatile), values) { _, _, _ in }
+    var plan = try plan(volatileColumns: Set(volatile)) { _, _, _ in }
     plan.keepsRows = analyzer.mysql != nil
     return plan
   }
@@ -69,7 +64,7 @@ struct RulePlanner {
     }
     // This also adds the operands of all volatile values to the searches.
     let allValues = testedFirst.isEmpty || analyzer.mysql != nil ? nil : try values(of: volatile)
-    var plan = try plan(volatileColumns: volatile, given.values, needsRowNames: !readsTable) {
+    var plan = try plan(volatileColumns: volatile, needsRowNames: !readsTable) {
       (command, read, namesRow) throws(SQLError) in
       guard readsTable || namesRow else {
         let one = TypedExpression.constant(.integer(1), .int4)
@@ -124,15 +119,10 @@ struct RulePlanner {
   }
 
   private func plan(
-    volatileColumns: Set<Int>, _ values: [Int: TypedExpression], needsRowNames: Bool = false,
+    volatileColumns: Set<Int>, needsRowNames: Bool = false,
     planRows: (inout RulePlan.Command, _ read: Set<Int>, _ namesRow: Bool) throws(SQLError) -> Void
   ) throws(SQLError) -> RulePlan {
     var plan = RulePlan(volatileColumns: volatileColumns)
-    let drawing = values.filter { column, value in
-      analyzer.mysql == nil && volatileColumns.contains(column)
-        && value.contains { $0.usesSequence || $0.isVolatileRoutine }
-    }
-    plan.drawingColumns = Set(drawing.keys)
     // Most writes need not know what their rules read.
     let isNeeded =
       needsRowNames || analyzer.variables?.joinsRuleRows == true || !volatileColumns.isEmpty
@@ -165,18 +155,7 @@ struct RulePlanner {
     for (rule, text, own) in commands {
       let both = [own, conditions[rule]].compactMap(\.self)
       var command = RulePlan.Command(ruleID: rule, text: text, reads: reads(own))
-      let read = Set(both.flatMap { reads($0).keys })
-      try planRows(&command, read, both.contains(where: \.namesRow))
-      // Conditions and generated columns are computed outside of the command, and copies of a call share one value.
-      let drawn = drawing.filter { read.contains($0.key) }
-      let outside = Set(plan.generated.flatMap(\.sources)).union(plan.conditionReads[rule, default: [:]].keys)
-      if drawn.keys.allSatisfy({ command.reads[$0] == 1 && !outside.contains($0) }),
-        let copied = CopiedValues(drawn, of: table, relation: rows.target.relation)
-      {
-        var copying = RulePlan.Command(ruleID: rule, text: text, reads: command.reads.filter { drawn[$0.key] == nil })
-        try planRows(&copying, read.subtracting(drawn.keys), true)
-        command.copying = [(copied, copying)]
-      }
+      try planRows(&command, Set(both.flatMap { reads($0).keys }), both.contains(where: \.namesRow))
       plan.commands.append(command)
     }
     return plan

@@ -68,4 +68,16 @@ import Testing
       #expect(cluster.client.notices.count - known == warnings, "\(sql)")
     }
   }
+
+  @Test func `A rule warns if it draws a number for a row that its command leaves out`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (id serial, n int)")
+    try await cluster.run("create table trail (id int)")
+    try await cluster.run("create rule r as on insert to t do instead insert into trail select new.id where new.n > 0")
+    let known = cluster.client.notices.count
+    try await cluster.run("insert into t (n) values (1)")
+    #expect(cluster.client.notices.count == known)
+    try await cluster.run("insert into t (n) values (0)")
+    #expect(cluster.client.notices.count == known + 1)
+  }
 }

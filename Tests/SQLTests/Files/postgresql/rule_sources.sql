@@ -214,3 +214,5 @@ CREATE OR REPLACE RULE r AS ON INSERT TO ticket DO INSERT INTO trail SELECT 'id'
 --> CREATE RULE
 INSERT INTO ticket (n) VALUES (9);
 --> INSERT 0 1
+-- differs: PostgreSQL draws a number for each row of the join
+--< ERROR 0A000: a volatile value for column "id" is not supported with rule "r"

@@ -43,7 +43,7 @@ struct WriteAnalyzer: AnalyzerPart {
     return try typing.coerceForAssignment(typed, to: column.type, column: column.name, at: -1)
   }
 
-  func sequenceValue(_ id: ObjectID) -> TypedExpression {
+  private func sequenceValue(_ id: ObjectID) -> TypedExpression {
     analyzer.dependencies.sequences.insert(id)
     analyzer.dependencies.advancedSequences.insert(id)
     return .nextValue(sequenceID: id.rawValue)
