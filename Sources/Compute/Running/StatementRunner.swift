@@ -234,9 +234,9 @@ package final class StatementRunner {
     }
   }
 
-  /// Undoes the statement if it meets a duplicate key, and runs `AnalyzedStatement.deletingFirst` instead.
+  /// Undoes the statement if it fails, and runs `WrittenOrder.fallback` instead.
   private func run(
-    _ analyzed: AnalyzedStatement, orElse deletingFirst: AnalyzedStatement, in transaction: SessionTransaction,
+    _ analyzed: AnalyzedStatement, orElse fallback: AnalyzedStatement, in transaction: SessionTransaction,
     _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options
   ) async throws(AttemptFailure) -> Outcome {
     let (start, savepoint) = (AttemptStart(session), transactions.setSavepoint(in: transaction))
@@ -245,24 +245,38 @@ package final class StatementRunner {
       effects.end()
       transaction.machine.release(savepoint)
     }
+    var isDuplicate = false
     do { return try await run(analyzed, parameters, scope, options, mayReorder: false) } catch {
-      guard case .failed(let failure) = error, ["23505", "23P01"].contains(failure.sqlState.rawValue) else {
-        throw error
-      }
+      // The order can also cause a trigger's error, a refusal or a lack of work_mem. It does not cause these.
+      guard case .failed(let failure) = error,
+        !["08", "40", "55", "57", "58", "XX"].contains(where: failure.sqlState.rawValue.hasPrefix)
+      else { throw error }
+      isDuplicate = ["23505", "23P01"].contains(failure.sqlState.rawValue)
     }
     try await failingAsync { () throws(SQLError) in
       try await transactions.rollBack(transaction, to: savepoint)
       try await start.restore()
     }
     effects.giveBackValues()
-    return try await run(deletingFirst, parameters, scope, options)
+    let outcome = try await run(fallback, parameters, scope, options)
+    if !isDuplicate { warnOfWrittenOrder() }
+    return outcome
+  }
+
+  private func warnOfWrittenOrder() {
+    session.report(
+      .warning(
+        .warning, "the writes in WITH run before the main query, in the order in which they are written",
+        detail: "PostgreSQL runs them last. Triggers, sequences and writes to the same rows may give other results.",
+        hint: "Use separate statements, or read their RETURNING rows in the main query."))
   }
 
   private func run(
     _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options,
     mayReorder: Bool = true
   ) async throws(AttemptFailure) -> Outcome {
-    if mayReorder, let other = analyzed.deletingFirst, let transaction = session.transaction {
+    if case .inUse? = analyzed.writtenOrder { warnOfWrittenOrder() }
+    if mayReorder, case .fallback(let other)? = analyzed.writtenOrder, let transaction = session.transaction {
       return try await run(analyzed, orElse: other, in: transaction, parameters, scope, options)
     }
     let end = StatementEnd(writes, scope)

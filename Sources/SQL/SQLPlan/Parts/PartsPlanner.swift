@@ -15,6 +15,13 @@ package struct StatementPart: Sendable {
   var locksAllTargets = false
 }
 
+/// A use of the order in which a statement's parts are written, where PostgreSQL's order may give another result.
+package enum WrittenOrder: Sendable {
+  case inUse
+  /// The plan to run if PostgreSQL's order fails, as it does for an INSERT of a key that a later part deletes.
+  case fallback(AnalyzedStatement)
+}
+
 /// Plans a statement that has INSERT, UPDATE, DELETE or a locking query in WITH, as parts and a main plan.
 ///
 /// All parts must see the rows from before the statement. So queries that need no rows of a write come first, and `EarlierRows`
@@ -36,18 +43,12 @@ struct PartsPlanner {
   /// The parts whose rows each part reads.
   private var inputs: [String: Set<String>] = [:]
   private var dependencies = PlanDependencies()
-  /// See `AnalyzedStatement.deletingFirst`.
-  private var deletingFirst: AnalyzedStatement?
 
   static func plan(_ statement: Statement, by planner: Planner, text: String, parameterTypes: [SQLType])
     throws(SQLError) -> AnalyzedStatement
   {
-    var deletingFirst: AnalyzedStatement?
     func pass(_ planner: Planner, _ order: [Step]?, tracked: Set<ObjectID> = []) -> PartsPlanner {
-      var pass = PartsPlanner(
-        planner: planner, text: text, parameterTypes: parameterTypes, order: order, tracked: tracked)
-      pass.deletingFirst = deletingFirst
-      return pass
+      PartsPlanner(planner: planner, text: text, parameterTypes: parameterTypes, order: order, tracked: tracked)
     }
     func complete(_ analyzed: AnalyzedStatement, _ order: [Step]?) throws(SQLError) -> AnalyzedStatement {
       let tracked = searchedAfterChange(order?.flatMap(\.statement.writes) ?? analyzed.writes, planner.image)
@@ -60,16 +61,16 @@ struct PartsPlanner {
     var first = pass(planner, nil)
     let analyzed = try first.plan(statement)
     guard first.wantedOrder.last?.title != nil else { return try complete(analyzed, nil) }
-    if first.insertsBeforeDeleting(statement) {
-      let written = try complete(analyzed, nil)
-      guard first.dependsOnOrder(statement) else { return written }
-      deletingFirst = written
-    }
+    let mayReuseKeys = first.insertsBeforeDeleting(statement)
+    if mayReuseKeys, !first.dependsOnOrder(statement) { return try complete(analyzed, nil) }
     var second = pass(planner, first.wantedOrder)
-    do { return try complete(second.plan(statement), first.wantedOrder) } catch {
+    do {
+      let wanted = try complete(second.plan(statement), first.wantedOrder)
+      return mayReuseKeys ? wanted.with(.fallback(try complete(analyzed, nil))) : wanted
+    } catch {
       // Locks may rule out PostgreSQL's order.
-      guard error.sqlState == .featureNotSupported, !first.dependsOnOrder(statement) else { throw error }
-      return try complete(analyzed, nil)
+      guard error.sqlState == .featureNotSupported else { throw error }
+      return try complete(analyzed, nil).with(first.dependsOnOrder(statement) ? .inUse : nil)
     }
   }
 
@@ -112,8 +113,7 @@ struct PartsPlanner {
       else { continue }
       parts[place].locksAllTargets = LockedKeys.restrictWrites(of: statement, to: table, in: planner.image)
     }
-    return analyzed.following(
-      parts, parameterTypes: parameterTypes, dependencies: dependencies, deletingFirst: deletingFirst)
+    return analyzed.following(parts, parameterTypes: parameterTypes, dependencies: dependencies)
   }
 
   /// Whether the written order may give another result than PostgreSQL's order does if it succeeds.
@@ -242,7 +242,7 @@ struct PartsPlanner {
     guard let name = tables.first(where: changed.contains).flatMap({ planner.image.tables[$0]?.name }) else { return }
     throw SQLError(
       .featureNotSupported,
-      "\(isMerge ? "MERGE into" : "locking rows of") table \"\(name)\", which another part of the statement changes, is not supported",
+      "\(isMerge ? "MERGE into" : "locking rows of") table \"\(name)\", which WITH changes, is not supported",
       hint: isMerge ? "Use two statements." : "Lock them in a WITH query that does not read the rows of a write.")
   }
 }

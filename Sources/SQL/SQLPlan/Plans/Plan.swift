@@ -21,8 +21,7 @@ package final class AnalyzedStatement: Sendable {
   package let writes: [PlannedWrite]
   /// What to run in place of `plan` if one of `PlanDependencies.volatileRoutines` can see the rows that it writes.
   package let stepwise: WritePlan?
-  /// The same statement with its parts in the written order, to run if it inserts a key that a later part deletes.
-  package let deletingFirst: AnalyzedStatement?
+  package let writtenOrder: WrittenOrder?
   /// The metadata index that the plan was made at; 0 if it was made for a former image, and so is never current.
   package let plannedAtIndex: UInt64
   /// The objects that the plan depends on; see `isCurrent(in:)`.
@@ -40,9 +39,9 @@ package final class AnalyzedStatement: Sendable {
     command: Command, parameterTypes: [SQLType], columns: [OutputColumn], plan: Plan, parts: [StatementPart] = [],
     stepwise: WritePlan? = nil, plannedAtIndex: UInt64, dependencies: PlanDependencies,
     subqueryLocks: [TabletLocks] = [], isVolatile: Bool = false, warnings: [SQLError] = [],
-    frozenReads: FrozenReads? = nil, deletingFirst: AnalyzedStatement? = nil
+    frozenReads: FrozenReads? = nil, writtenOrder: WrittenOrder? = nil
   ) {
-    self.deletingFirst = deletingFirst
+    self.writtenOrder = writtenOrder
     (self.command, self.parameterTypes, self.columns, self.plan) = (command, parameterTypes, columns, plan)
     (self.parts, self.stepwise, writes) = (parts, stepwise, parts.flatMap(\.statement.writes) + plan.writes)
     (self.plannedAtIndex, self.dependencies, self.subqueryLocks) = (plannedAtIndex, dependencies, subqueryLocks)
@@ -54,21 +53,25 @@ package final class AnalyzedStatement: Sendable {
     AnalyzedStatement(
       command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, parts: parts, stepwise: stepwise,
       plannedAtIndex: index, dependencies: dependencies, subqueryLocks: subqueryLocks, isVolatile: isVolatile,
-      warnings: warnings, frozenReads: frozenReads, deletingFirst: deletingFirst)
+      warnings: warnings, frozenReads: frozenReads, writtenOrder: writtenOrder)
+  }
+
+  func with(_ writtenOrder: WrittenOrder?) -> AnalyzedStatement {
+    AnalyzedStatement(
+      command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, parts: parts, stepwise: stepwise,
+      plannedAtIndex: plannedAtIndex, dependencies: dependencies, subqueryLocks: subqueryLocks, isVolatile: isVolatile,
+      warnings: warnings, frozenReads: frozenReads, writtenOrder: writtenOrder)
   }
 
   /// The same plan after these parts, with the parameters and dependencies of all.
-  func following(
-    _ parts: [StatementPart], parameterTypes: [SQLType], dependencies: PlanDependencies,
-    deletingFirst: AnalyzedStatement?
-  )
+  func following(_ parts: [StatementPart], parameterTypes: [SQLType], dependencies: PlanDependencies)
     -> AnalyzedStatement
   {
     AnalyzedStatement(
       command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, parts: parts, stepwise: stepwise,
       plannedAtIndex: plannedAtIndex, dependencies: dependencies, subqueryLocks: subqueryLocks,
       isVolatile: isVolatile || parts.contains(where: \.statement.isVolatile),
-      warnings: parts.flatMap(\.statement.warnings) + warnings, frozenReads: frozenReads, deletingFirst: deletingFirst)
+      warnings: parts.flatMap(\.statement.warnings) + warnings, frozenReads: frozenReads)
   }
 
   /// Whether the plan is still valid in this image. If so, requests may carry the image's index.

@@ -69,6 +69,24 @@ import Testing
     }
   }
 
+  @Test func `The written order of WITH warns if the result may differ from PostgreSQL's`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (n int primary key)")
+    try await cluster.run("create table u (n int)")
+    try await cluster.run("create function f() returns trigger language plpgsql as 'begin return new; end'")
+    try await cluster.run("create trigger f before insert on t for each row execute function f()")
+    try await cluster.run("insert into t values (1)")
+    for (sql, warnings) in [
+      ("with gone as (delete from t) insert into t values (1)", 0),
+      ("with gone as (delete from t where 1 / n = 1) insert into t values (0)", 1),
+      ("with copied as (insert into u select n from t for update) delete from t", 1),
+    ] {
+      let known = cluster.client.notices.count
+      try await cluster.run(sql)
+      #expect(cluster.client.notices.count - known == warnings, "\(sql)")
+    }
+  }
+
   @Test func `A rule warns if it draws a number for a row that its command leaves out`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("create table t (id serial, n int)")

@@ -36,7 +36,27 @@ SELECT * FROM item;
 --> 2 | 20
 --> 4 | 40
 --> 6 | 60
-WITH a AS (INSERT INTO trail (line) SELECT v FROM item WHERE id = 1 FOR UPDATE) UPDATE item SET v = 0 WHERE id = 1;
+-- A queue's worker takes one job and finishes another.
+WITH taken AS (UPDATE item SET v = -1 WHERE id = (SELECT id FROM item ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED))
+  DELETE FROM item WHERE id = 6;
+--> DELETE 1
+WITH a AS (INSERT INTO trail (line) SELECT v FROM item WHERE id = 1 FOR UPDATE) UPDATE item SET v = 0 WHERE id = 2;
 --> UPDATE 1
--- differs: PostgreSQL's query skips the changed row, so it is refused
---< ERROR 0A000: locking rows of table "item", which another part of the statement changes, is not supported
+-- The new rows exceed work_mem.
+CREATE TABLE page (id serial PRIMARY KEY, body text);
+--> CREATE TABLE
+CREATE FUNCTION fill() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN new.body := repeat('x', 20000); RETURN new; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER fill BEFORE INSERT ON page FOR EACH ROW EXECUTE FUNCTION fill();
+--> CREATE TRIGGER
+INSERT INTO page DEFAULT VALUES;
+--> INSERT 0 1
+SET work_mem = '1MB';
+--> SET
+WITH gone AS (DELETE FROM page) INSERT INTO page (body) SELECT '' FROM generate_series(1, 60);
+--> INSERT 0 60
+RESET work_mem;
+--> RESET
+SELECT min(id), max(id) FROM page;
+--> [min int4 | max int4]
+--> 2 | 61
