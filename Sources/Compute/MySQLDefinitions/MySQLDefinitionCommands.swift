@@ -167,17 +167,21 @@ struct MySQLDefinitionCommands {
   /// Repeats a step whose own transaction a move or a failover has rolled back. The client cannot, once earlier steps are committed.
   private func retrying(_ step: () async throws(SQLError) -> Void) async throws(SQLError) {
     let ownsTransaction = session.transaction == nil || runner.hasCommittedStep && !session.state.isInBlock
-    let warnings = (backend.warnings, backend.completion.warnings)
+    let (before, warnings) = (session.image, (backend.warnings, backend.completion.warnings))
     for attempt in 1... {
       do { return try await step() } catch {
         guard ownsTransaction, error.sqlState == .serializationFailure, attempt < Self.maximumAttempts else {
           throw error
         }
+        await session.transactionFailed()
+        // This node may not have the new route yet.
+        try? await loopSleep(milliseconds: attempt * attempt)
+        // The step holds positions of columns, keys and grants, which other DDL or a committed part of it may have outdated.
+        let now = session.image
+        guard !session.state.isClosed, now.tables == before.tables, now.views == before.views, now.grants == before.grants
+        else { throw error }
       }
-      await session.transactionFailed()
       (backend.warnings, backend.completion.warnings) = warnings
-      // This node may not have the new route yet.
-      try? await loopSleep(milliseconds: attempt * attempt)
     }
   }
 
