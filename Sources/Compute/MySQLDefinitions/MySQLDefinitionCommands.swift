@@ -178,7 +178,8 @@ struct MySQLDefinitionCommands {
         try? await loopSleep(milliseconds: attempt * attempt)
         // The step holds positions of columns, keys and grants, which other DDL or a committed part of it may have outdated.
         let now = session.image
-        guard !session.state.isClosed, now.tables == before.tables, now.views == before.views, now.grants == before.grants
+        guard !session.state.isClosed, now.tables == before.tables, now.views == before.views,
+          now.grants == before.grants
         else { throw error }
       }
       (backend.warnings, backend.completion.warnings) = warnings

@@ -13,6 +13,8 @@ extension SQLWriter {
     default: break
     }
     var text = try operation(expression)
+    // The plus keeps SQLite from searching by the value, for which it would make one more call.
+    if unrepeatableCalls?.areCompared(by: expression) == true { text = "(+(\(text)))" }
     if !replayedSites.isEmpty, case .call(let call) = expression,
       let number = replayedSites[ObjectIdentifier(call.site)]
     {
