@@ -48,3 +48,12 @@ for hall in range(1, 7):
         detail = f"Key (id)=({key}) already exists."
         assert violation(f"insert into guest values ({key}, {hall}, 'M{7 - key}')") == ("guest_pkey", detail)
 run(kunlog, "shard", "verify", "--data", data)
+
+# Only a MySQL table without a primary key has an order to lose.
+run("mariadb", "--no-defaults", "-h127.0.0.1", "-P", int(sys.argv[3]) + 3, "-uabc", "-pabc", "-e",
+    "create database club; create table club.visit (hall int); create table club.room (hall int primary key)")
+db.execute("create table stay (hall int)")
+for name, warns in ("club.visit", True), ("club.room", False), ("stay", False):
+    text = run(kunlog, "table", "split", name, "--by", "hall", "--into", 2, "--dry-run", "--data", data)
+    assert ("lose their order of insertion" in text) == warns, text
+run(kunlog, "table", "split", "club.visit", "--into", 2, "--data", data, says="club.visit: has no primary key")
