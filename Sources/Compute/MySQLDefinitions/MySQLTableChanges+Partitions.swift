@@ -132,7 +132,9 @@ extension MySQLTableChanges {
 
   func dropPartitions(_ names: [String], onlyRows: Bool) async throws(SQLError) {
     if onlyRows {
-      try MySQLTable.checkSelection(names.compactMap { try? session.catalog.relation(partition($0)) })
+      for named in names.compactMap({ try? session.catalog.relation(partition($0)) }) {
+        if let warning = MySQLTable.warning(forNamed: named) { definitions.backend.warn(warning, level: "Warning") }
+      }
       return try await definitions.run(.truncate(names.map(partition), restartIdentity: false, isCascade: false))
     }
     guard table.partitioning?.strategy != .hash else {

@@ -142,7 +142,8 @@ package final class MySQLBackend {
   func warnOfChanges(by command: PreparedCommand) {
     func report(_ warning: SQLError) {
       warn(warning, level: warning.cause == .allowedTruncation ? "Note" : "Warning")
-      session.state.valueWarnings?.addRecent(warning)
+      // MySQL has no such warning, so it must start no handler.
+      if warning.sqlState != .featureNotSupported { session.state.valueWarnings?.addRecent(warning) }
     }
     let (kept, count) = session.state.valueWarnings?.take() ?? ([], 0)
     if count > 0 { session.state.valueWarnings?.recent(clearing: true) }

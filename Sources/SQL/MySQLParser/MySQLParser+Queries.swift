@@ -273,8 +273,11 @@ extension MySQLParser {
   /// If `PARTITION (p)` follows, replaces the table with that partition, and returns the table's name as its alias.
   mutating func selectPartition(of table: inout RelationName) throws(SQLError) -> String? {
     guard take("partition") else { return nil }
-    let (partitions, alias) = (try enclosed { try $0.name(of: .partition) }, table.name)
+    let partitions = try enclosed { try $0.name(of: .partition) }
     guard partitions.count == 1 else { throw unsupported("naming several partitions") }
+    // The stored text of a view names the partition's table already.
+    let suffix = MySQLQuoting.table(ofPartition: partitions[0], in: "")
+    let alias = table.name.hasSuffix(suffix) ? String(table.name.dropLast(suffix.count)) : table.name
     table.name = MySQLQuoting.table(ofPartition: partitions[0], in: alias)
     table.isSelectedPartition = true
     return alias

@@ -104,7 +104,7 @@ def reader_stays(site: Site) -> None:
         reader.cursor().execute("SELECT * FROM p")
         site.hand_over("reverse", "stays")
     for write in (
-            "REPLACE INTO p VALUES (1, 3)", "UPDATE IGNORE p SET v = 3", "UPDATE `p#p1` SET v = 3", "TRUNCATE p",
-            "DELETE a FROM p a, p b", "ALTER TABLE p TRUNCATE PARTITION p0, p1"):
+            "REPLACE INTO p VALUES (1, 3)", "UPDATE IGNORE p SET v = 3", "UPDATE p PARTITION (p1) SET v = 3", "TRUNCATE p",
+            "DELETE a FROM p a, p b", "ALTER TABLE p TRUNCATE PARTITION p1"):
         expect_failure("this database has moved", partial(target, write))
     expect("both sides", [side("SELECT v FROM p") for side in (source, target)], ["2", "2"])

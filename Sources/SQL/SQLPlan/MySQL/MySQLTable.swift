@@ -54,19 +54,11 @@ package struct MySQLTable {
     String(partition.name.split(separator: "#").last ?? "")
   }
 
-  /// Refuses a choice among hash partitions, because they hold other rows than in MariaDB.
-  package static func checkSelection(_ relations: [Relation]) throws(SQLError) {
-    let partitions = relations.compactMap { if case .table(let table) = $0 { table } else { nil } }
-    let chosen = Dictionary(grouping: partitions, by: \.partition?.parentID).mapValues { Set($0.map(\.id)).count }
-    for table in partitions {
-      guard case .hash(let modulus, _)? = table.partition?.bound, chosen[table.partition?.parentID] != modulus else {
-        continue
-      }
-      throw SQLError(
-        .featureNotSupported,
-        "naming the HASH or KEY partition '\(name(ofPartition: table))' is not supported, because it has other rows than in MariaDB",
-        hint: "Choose the rows with WHERE. For the rows that Kunlog keeps there, use the table `\(table.name)`.")
-    }
+  /// The warning for a statement that names this partition; nil if it holds the same rows as in MariaDB.
+  package static func warning(forNamed partition: Relation) -> SQLError? {
+    guard case .table(let table) = partition, case .hash(2..., _)? = table.partition?.bound else { return nil }
+    return SQLError(
+      .featureNotSupported, "The HASH or KEY partition '\(name(ofPartition: table))' has other rows than in MariaDB")
   }
 
   package static func indexValue(name: String, isFulltext: Bool, lengths: [Int?]) -> String {

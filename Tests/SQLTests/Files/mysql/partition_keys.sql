@@ -101,37 +101,38 @@ ALTER TABLE stay PARTITION BY HASH (day DIV 2 + who % 3) PARTITIONS 2;
 SELECT * FROM stay WHERE day = 16 AND who = 4;
 --> [day int | who int]
 --> 16 | 4
--- A statement can name hash partitions only if it names them all.
+-- Hash partitions have other rows than in MariaDB, but together they have all.
 CREATE TABLE ring (id int PRIMARY KEY) PARTITION BY HASH (id) PARTITIONS 2;
 --> OK
 INSERT INTO ring VALUES (1), (2), (3), (4);
 --> OK, 4 affected
-SELECT * FROM ring PARTITION (p0);
---> [id int]
---> 2
---> 4
--- differs: the partition has other rows, so it is refused
---< ERROR 1235 42000: naming the HASH or KEY partition 'p0' is not supported, because it has other rows than in MariaDB
-DELETE FROM ring PARTITION (p0);
---> OK, 2 affected
--- differs: the partition has other rows, so it is refused
---< ERROR 1235 42000: naming the HASH or KEY partition 'p0' is not supported, because it has other rows than in MariaDB
-INSERT INTO ring PARTITION (p0) VALUES (6);
---> OK, 1 affected
--- differs: the partition has other rows, so it is refused
---< ERROR 1235 42000: naming the HASH or KEY partition 'p0' is not supported, because it has other rows than in MariaDB
-UPDATE ring PARTITION (p0) SET id = 8;
---> OK, 1 affected
--- differs: the partition has other rows, so it is refused
---< ERROR 1235 42000: naming the HASH or KEY partition 'p0' is not supported, because it has other rows than in MariaDB
+CREATE VIEW halves AS SELECT id FROM ring PARTITION (p0) UNION ALL SELECT id FROM ring PARTITION (p1);
+--> OK
+SELECT sum(id) AS n FROM halves;
+--> [n decimal]
+--> 10
+CREATE PROCEDURE clear_ring() BEGIN
+  DECLARE EXIT HANDLER FOR SQLWARNING BEGIN END;
+  DELETE FROM ring PARTITION (p0);
+  DELETE FROM ring PARTITION (p1);
+  END;
+--> OK
+CALL clear_ring();
+--> OK, 4 affected
+SELECT count(*) AS n FROM ring PARTITION (p1);
+--> [n int]
+--> 0
+SELECT @@warning_count AS hashed;
+--> [hashed int]
+--> 0
+-- differs: a warning says that the partition has other rows
+--< [hashed int]
+--< 1
 ALTER TABLE ring TRUNCATE PARTITION p1;
 --> OK
--- differs: the partition has other rows, so it is refused
---< ERROR 1235 42000: naming the HASH or KEY partition 'p1' is not supported, because it has other rows than in MariaDB
-ALTER TABLE ring TRUNCATE PARTITION p0, p1;
---> OK
-ALTER TABLE ring COALESCE PARTITION 1;
---> OK
-SELECT count(*) FROM ring PARTITION (p0);
---> [count(*) int]
+SELECT @@warning_count AS hashed;
+--> [hashed int]
 --> 0
+-- differs: a warning says that the partition has other rows
+--< [hashed int]
+--< 1
