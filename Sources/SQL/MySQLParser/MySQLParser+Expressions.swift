@@ -355,7 +355,8 @@ extension MySQLParser {
       }
       return .call("_value", value, .string(name))
     }
-    return take(":=") ? .call("_assign", .string(name), try expression()) : .call("_variable", .string(name), value)
+    guard take(":=") else { return .call("_variable", .string(name), value) }
+    return .call(reassignedVariables.contains(name) ? "_reassign" : "_assign", .string(name), try expression())
   }
 
   /// Whether the parenthesis here encloses a query, and not an expression or a join that begins with one.

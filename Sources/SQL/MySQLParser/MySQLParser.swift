@@ -26,6 +26,8 @@ package struct MySQLParser {
   var depth = 0
   /// Variables that change while the statement runs.
   var assignedVariables: Set<ExactText> = []
+  /// Those of them with more than one `:=`.
+  var reassignedVariables: Set<ExactText> = []
   /// Variables that are fields of LOAD DATA.
   var fieldVariables: Set<ExactText> = []
   /// Those of SELECT … INTO.
@@ -80,9 +82,11 @@ package struct MySQLParser {
   }
 
   mutating func noteAssignedVariables(in tokens: ArraySlice<Token>) {
-    assignedVariables = []
+    (assignedVariables, reassignedVariables) = ([], [])
     for (token, next) in zip(tokens, tokens.dropFirst()) where token.kind == .variable && next.key == ":=" {
-      assignedVariables.insert(token.text.lowercased())
+      let name = token.text.lowercased()
+      if assignedVariables.contains(name) { reassignedVariables.insert(name) }
+      assignedVariables.insert(name)
     }
   }
 

@@ -14,14 +14,16 @@ extension Call {
     interpreter.depth += 1
     defer { interpreter.depth -= 1 }
     try host.check()
-    for written in steps {
+    for (place, written) in steps.enumerated() {
       let step = mysql.changedMode == nil ? written : routine.program.steps[written.line]
       self.step = step
       if case .assign(let target, let sql) = step.action, target.field == nil, !isOpen[target.slot],
         let number = quickInteger(sql)
       {
         variables[target.slot].scalar = .integer(number)
-      } else if let jump = try mysql.isGuarded ? runGuarded(step.action) : run(step.action) {
+      } else if let jump = try mysql.isGuarded
+        ? runGuarded(watchedByCaller(step.action, before: steps[(place + 1)...])) : run(step.action)
+      {
         return jump
       }
     }

@@ -148,11 +148,8 @@ final class BodyParser {
 
   func sql(from start: SourceLocation, _ tree: Statement) -> Program.SQL {
     let text = parser.lexer.text(start..<max(start, parser.peek(-1).end))
-    guard watchesWarnings, case .select(var query) = tree, query.mysql?.contains(.assigns) == true else {
-      return scope.takeSQL(text, tree)
-    }
-    query.mysql?.insert(.warns)
-    return scope.takeSQL(text, .select(query))
+    let sql = scope.takeSQL(text, tree)
+    return watchesWarnings ? sql.withValueWarnings : sql
   }
 
   // MARK: Control

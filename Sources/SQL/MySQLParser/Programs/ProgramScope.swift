@@ -90,3 +90,16 @@ struct ProgramScope {
       sessionSlots: read.map(\.slot))
   }
 }
+
+extension Program.SQL {
+  /// The form of an expression or SELECT … INTO that also warns about the values that it reads from tables.
+  package var withValueWarnings: Program.SQL {
+    guard case .select(var query) = tree, let mode = query.mysql?.union(.warns), mode.contains(.assigns) else {
+      return self
+    }
+    query.mysql = mode
+    return Program.SQL(
+      "\0\(mode.rawValue)\(text.drop { $0 != " " })", .select(query), names: names, number: number,
+      sessionSlots: sessionSlots)
+  }
+}

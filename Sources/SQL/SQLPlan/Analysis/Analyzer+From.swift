@@ -55,7 +55,7 @@ extension Analyzer {
       let usesNeighbours =
         isLateral
         && !neighbours(scope, outer: outer).isDisjoint(with: QueryWalker.outerRelations(of: query, rangeTable))
-      let id = rangeTable.add(query, name: alias.name, isLateral: usesNeighbours, mayAssign: variableUses.assigns)
+      let id = VariableOrder(analyzer: self).addToFrom(query, name: alias.name, isLateral: usesNeighbours)
       return (.relation(id), [try scopeItem(id, alias.name, alias, at: location)])
     case .function(let calls, _, _, let alias?, _, _) where mysql != nil && calls[0].name == ["_json_table"]:
       return try JSONTable(analyzer: self).item(calls[0], alias, scope)

@@ -51,7 +51,9 @@ extension Analyzer {
       }
       if let virtual = SystemRelations.relation(schema: schema, name: name.name) { return .virtual(virtual) }
       guard let stored = storedRelation(name.name, in: schema) else { continue }
-      if name.isSelectedPartition, let new = MySQLTable.warning(forNamed: stored), !warnings.contains(new) { warnings.append(new) }
+      if name.isSelectedPartition, let new = MySQLTable.warning(forNamed: stored), !warnings.contains(new) {
+        warnings.append(new)
+      }
       return .relation(stored)
     }
     return nil

@@ -204,7 +204,8 @@ extension Analyzer {
   {
     func test(_ condition: Expression) throws(SQLError) -> TypedExpression {
       clause = .whereClause
-      return try typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: location(written))
+      return try VariableOrder(analyzer: self).condition(
+        typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: location(written)))
     }
     let fixed = try test(written)
     conditions.append(fixed)

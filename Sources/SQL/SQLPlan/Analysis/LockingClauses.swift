@@ -54,6 +54,8 @@ struct LockingClauses {
     let nullable = select.from.flatMap(\.nullableRelations)
     let entries = select.from.flatMap(\.relations).map { (id: $0, isNullable: nullable.contains($0)) }
     var chosen: [(id: Int, isNullable: Bool)] = []
+    // `VariableOrder` has moved the tables into a subquery without a name.
+    if analyzer.variableUses.assigns, entries.map({ rangeTable[$0.id].name }) == [""] { return entries.map(\.id) }
     if clause.relations.isEmpty {
       chosen = entries.filter { isLockable($0.id) }
     }

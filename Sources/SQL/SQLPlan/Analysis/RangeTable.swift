@@ -82,15 +82,13 @@ struct RangeTable {
   }
 
   /// Adds a query, with its columns.
-  ///
-  /// - Parameter mayAssign: whether `Query.assignsInRows` applies to it.
   mutating func add(
-    _ query: Query, name: String, isLateral: Bool = false, isIsland: Bool = false, mayAssign: Bool = false
+    _ query: Query, name: String, isLateral: Bool = false, isIsland: Bool = false, isMaterialized: Bool = false
   ) -> Int {
     add(
       Entry(
         name: name, columns: query.columns.map { Column(name: $0.name, type: $0.type) }, source: .subquery(query),
-        isLateral: isLateral, isIsland: isIsland, isMaterialized: mayAssign && query.assignsInRows))
+        isLateral: isLateral, isIsland: isIsland, isMaterialized: isMaterialized))
   }
 
   /// Adds an entry for the columns of a result: see `Query.outputRelation`.

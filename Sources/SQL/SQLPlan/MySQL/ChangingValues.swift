@@ -6,6 +6,10 @@ import SQLTypes
 struct VariableUses {
   var read: Set<String> = []
   var assigned: Set<String> = []
+  /// Those that it assigns in several places.
+  var reassigned: Set<String> = []
+  /// Those whose only assignment is in a subquery in FROM that runs once. The rest of the statement sees one value.
+  var settled: Set<String> = []
   /// Those in SET or ON DUPLICATE KEY UPDATE.
   var inUpdate: Set<String> = []
   /// The arguments for OUT parameters of functions.
@@ -96,7 +100,9 @@ extension RowwisePlanner {
   /// The WHERE of UPDATE or DELETE.
   func rowCondition(_ condition: Expression) throws(SQLError) -> TypedExpression {
     func analyzed() throws(SQLError) -> TypedExpression {
-      try ExpressionConditions(analyzer: analyzer).condition { () throws(SQLError) in try test(condition, scope) }
+      try ExpressionConditions(analyzer: analyzer).condition { () throws(SQLError) in
+        try VariableOrder(analyzer: analyzer).condition(test(condition, scope))
+      }
     }
     let fixed = try analyzed()
     guard analyzer.changing != ChangingValues() else { return fixed }

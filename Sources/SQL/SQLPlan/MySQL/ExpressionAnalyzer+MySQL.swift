@@ -38,7 +38,7 @@ extension ExpressionAnalyzer {
       return nil
     case .subquery(let subquery):
       let value = try ExpressionConditions(analyzer: analyzer).subquery(subquery, scope)
-      return typing.drawingForEachRow(value.withoutIgnoredLimit, of: scope)
+      return RepeatedSubqueries(analyzer: analyzer).drawingForEachRow(value.withoutIgnoredLimit, of: scope)
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }
     case .function(let call) where call.name.count == 1: return try mysqlCall(call, scope)

@@ -22,6 +22,9 @@ extension TypeResolver {
       analyzer.noteVariable(name, isAssigned: false)
       let changes = analyzer.changing.variables.contains(name) && analyzer.seesChangingValues
       return changes ? Expression.presentValue(a) : a[0]
+    case ("_reassign", 2):
+      if case .constant(.string(let name), _) = a[0] { analyzer.variableUses.reassigned.insert(name) }
+      return other("_assign", a[0], a[1])
     case ("if", 3):
       return .caseWhen(
         operand: nil, branches: [CaseBranch(condition: a[0], result: a[1])], otherwise: a[2], location: -1)

@@ -13,6 +13,72 @@ struct VariableOrder: AnalyzerPart {
     return columns != columns.sorted() || !TypedExpression.sharedSites(columns.compactMap(value)).isEmpty ? columns : []
   }
 
+  /// Adds a subquery in FROM to the range table.
+  func addToFrom(_ query: Query, name: String, isLateral: Bool) -> Int {
+    let uses = analyzer.variableUses
+    if uses.assigns, QueryWalker.outerRelations(of: query, analyzer.rangeTable).isEmpty {
+      analyzer.variableUses.settled.formUnion(
+        query.variables(of: "_assign").subtracting(uses.reassigned).subtracting(analyzer.changing.variables))
+    }
+    return analyzer.rangeTable.add(
+      query, name: name, isLateral: isLateral, isMaterialized: uses.assigns && query.assignsInRows)
+  }
+
+  /// Whether variables make a subquery in the select list or in SET run for each outer row.
+  func repeats(_ query: Query) -> Bool {
+    let uses = analyzer.variableUses
+    guard uses.assigns || !uses.read.isEmpty, !analyzer.changing.appliesEverywhere,
+      [.select, .updateSource, .aggregateArgument].contains(analyzer.clause)
+    else { return false }
+    return assignsAgain(query) || !query.variables(of: "_variable").isSubset(of: uses.settled)
+  }
+
+  /// Whether a second run could change a variable.
+  private func assignsAgain(_ query: Query) -> Bool {
+    let changed = analyzer.variableUses.reassigned.union(analyzer.changing.variables)
+    return !query.variables(of: "_assign").isDisjoint(with: changed.union(query.variables(of: "_variable")))
+  }
+
+  /// MySQL tests a constant part of WHERE once, and the other parts with their subqueries for each row.
+  func condition(_ condition: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard analyzer.variableUses.assigns, condition.usesVariable else { return condition }
+    let tests = try condition.conjuncts.map { (test) throws(SQLError) -> TypedExpression in
+      var column: TypedExpression?
+      test.visit(intoQueries: false) { if case .column = $0 { column = $0 } }
+      if let column { return try repeatingAssignments(in: test, for: column) }
+      let varies = test.contains { $0.volatileSite != nil && $0.operands(of: "_assign") == nil }
+      guard !varies, !test.hasSubquery, !test.variablesAssignedByRow.isDisjoint(with: analyzer.variableUses.reassigned)
+      else { return test }
+      return .subquery(.init(kind: .scalar, query: Query(Select(targets: [test], from: [])), isVolatile: true))
+    }
+    return tests.count == 1 ? tests[0] : .and(tests)
+  }
+
+  private func repeatingAssignments(in test: TypedExpression, for column: TypedExpression) throws(SQLError)
+    -> TypedExpression
+  {
+    var carried: Set<String> = []
+    func repeated(_ part: TypedExpression) -> TypedExpression {
+      guard case .subquery(let subquery) = part, subquery.kind == .scalar else { return part.mapChildren(repeated) }
+      let query = subquery.query
+      let own = query.variables(of: "_assign").intersection(query.variables(of: "_variable"))
+      guard !own.isEmpty || query.assignsInRows && assignsAgain(query),
+        QueryWalker.outerRelations(of: query, analyzer.rangeTable).isEmpty
+      else { return part }
+      if query.assignsInRows { carried.formUnion(own) }
+      return RepeatedSubqueries(analyzer: analyzer).repeating(subquery, forEach: column)
+    }
+    let result = repeated(test)
+    // MariaDB runs it once for the key of an index and again for the row, so neither one run nor a scan gives its rows.
+    guard let name = carried.min(), test.operands(of: "=")?.contains(where: { $0.unwrapped == column }) == true else {
+      return result
+    }
+    throw SQLError(
+      .featureNotSupported,
+      "a subquery that reads and assigns \"\(name)\" cannot give the value that WHERE searches for",
+      hint: "Run the subquery first, with SET.")
+  }
+
   /// MySQL computes the select list for the first row of each group, so an assignment there decides the groups of later rows.
   private func check(groups: [TypedExpression], beside targets: [TypedExpression]) throws(SQLError) {
     let assigned = Set(targets.flatMap(\.variablesAssignedByRow)).subtracting(groups.flatMap(\.variablesAssignedByRow))
@@ -78,7 +144,7 @@ extension TypedExpression {
     variables { $0.hasAggregate ? nil : $0.operands(of: "_assign") }
   }
 
-  private func variables(_ operands: (TypedExpression) -> [TypedExpression]?) -> Set<String> {
+  fileprivate func variables(_ operands: (TypedExpression) -> [TypedExpression]?) -> Set<String> {
     var names: Set<String> = []
     visit { if let name = operands($0)?.dropFirst().first?.literal?.textValue { names.insert(name) } }
     return names
@@ -102,8 +168,10 @@ extension Query {
   /// Whether it assigns variables for several rows. In FROM, MySQL computes all of them before the outer query reads the first.
   var assignsInRows: Bool {
     if case .select(let select) = body, select.from.isEmpty { return false }
-    var found = false
-    visit { if $0.operands(of: "_assign") != nil { found = true } }
-    return found
+    return !variables(of: "_assign").isEmpty
+  }
+
+  fileprivate func variables(of function: String) -> Set<String> {
+    TypedExpression.subquery(.init(kind: .exists, query: self)).variables { $0.operands(of: function) }
   }
 }

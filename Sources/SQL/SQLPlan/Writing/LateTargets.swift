@@ -115,8 +115,11 @@ extension TypedExpression {
     }
   }
 
-  /// Variables also count within subqueries, unless `checkLateQueries` might refuse those.
-  fileprivate var needsSortedRows: Bool { computes(\.dependsOnOrder) || usesVariable && !hasAggregate }
+  fileprivate var needsSortedRows: Bool {
+    computes { part in
+      if case .subquery = part, part.usesVariable { true } else { part.dependsOnOrder }
+    }
+  }
 
   private var dependsOnOrder: Bool { isSequenceCall || isVolatileRoutine || hasSessionEffect }
 

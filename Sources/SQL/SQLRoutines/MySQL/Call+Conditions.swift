@@ -28,6 +28,20 @@ extension Call {
     return try handleWarnings()
   }
 
+  /// Makes a statement warn about values for a caller's handler. That can slow a query, so it is done only where the procedure may end.
+  func watchedByCaller(_ action: Program.Action, before rest: ArraySlice<Program.Step>) -> Program.Action {
+    guard mysql.callerHandlers.contains(where: \.takesValueWarnings) else { return action }
+    switch rest.first?.action {
+    case nil, .leave?: break
+    default: return action
+    }
+    switch action {
+    case .mysql(.set(let target, let sql)): return .mysql(.set(target, sql.withValueWarnings))
+    case .mysql(.run(let sql, let targets)): return .mysql(.run(sql.withValueWarnings, into: targets))
+    default: return action
+    }
+  }
+
   /// Computes the condition of IF or of a loop. If a handler takes its warning, the whole statement is skipped.
   func isTrueWithoutWarning(_ sql: Program.SQL) throws(SQLError) -> Bool {
     try ask(.valueWarnings(clears: true))

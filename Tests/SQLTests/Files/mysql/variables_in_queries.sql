@@ -122,3 +122,79 @@ SELECT (SELECT 1 LIMIT 0) a, (SELECT id + 1 LIMIT 1, 1) b, (SELECT id LIMIT 0) c
   FROM item WHERE id = 1;
 --> [a int | b int | c | d | e int]
 --> 1 | 2 | NULL | NULL | 0
+
+-- A subquery in WHERE assigns for each row.
+SET @n = 0;
+--> OK
+SELECT id, @n := @n + 1 AS a FROM item WHERE v > (SELECT @n := 0 FROM other LIMIT 1);
+--> [id int | a int]
+--> 1 | 1
+--> 2 | 1
+--> 3 | 1
+--> 4 | 1
+SET @n = 0;
+--> OK
+SELECT id FROM item WHERE id = (SELECT @n := @n + 1 FROM other LIMIT 1);
+--> [id]
+-- differs: the rows depend on how often the plan computes the key, so it is refused
+--< ERROR 1235 42000: a subquery that reads and assigns "@n" cannot give the value that WHERE searches for
+-- A constant condition assigns once.
+SELECT id, @n := @n + 1 a FROM item WHERE (@n := 0) = 0;
+--> [id int | a int]
+--> 1 | 1
+--> 2 | 2
+--> 3 | 3
+--> 4 | 4
+SELECT id, @n := @n + 1 a FROM item WHERE (SELECT @n := 0 FROM other LIMIT 1) = 0;
+--> [id int | a int]
+--> 1 | 1
+--> 2 | 2
+--> 3 | 3
+--> 4 | 4
+SELECT id, @n := @n + 1 a FROM item WHERE v > (SELECT @n := 0);
+--> [id int | a int]
+--> 1 | 1
+--> 2 | 2
+--> 3 | 3
+--> 4 | 4
+
+-- Beside an aggregate, a subquery assigns in the order of the result.
+SET @n = 0;
+--> OK
+SELECT id, count(*) + (SELECT @n := @n + count(*) FROM item) AS a FROM other GROUP BY id ORDER BY id DESC;
+--> [id int | a int]
+--> 4 | 5
+--> 3 | 9
+--> 2 | 13
+--> 1 | 17
+SELECT w, @n := sum(w) b, count(*) + (SELECT count(*) FROM item WHERE v < @n) AS a FROM other GROUP BY w ORDER BY w DESC;
+--> [w int | b decimal | a int]
+--> 30 | 30 | 4
+--> 20 | 20 | 3
+--> 10 | 20 | 4
+
+-- Variables that FROM sets.
+SELECT w, count(*) / (SELECT count(*) FROM item WHERE v > @n) AS a FROM other, (SELECT @n := 10) init GROUP BY w ORDER BY w;
+--> [w int | a decimal]
+--> 10 | 1.0000
+--> 20 | 0.5000
+--> 30 | 0.5000
+SELECT id, (SELECT w FROM other WHERE id = @n) AS a, @n := id AS b FROM item, (SELECT @n := 4) init;
+--> [id int | a int | b int]
+--> 1 | 20 | 1
+--> 2 | 30 | 2
+--> 3 | 10 | 3
+--> 4 | 10 | 4
+SELECT w, r FROM (SELECT w, @n := @n + 1 AS r FROM other, (SELECT @n := 0) init ORDER BY w) d WHERE r > 2;
+--> [w int | r int]
+--> 20 | 3
+--> 30 | 4
+SELECT w, r FROM (SELECT @n := 0) init, (SELECT w, @n := @n + 1 AS r FROM other ORDER BY w) d WHERE r > 2;
+--> [w int | r int]
+--> 20 | 3
+--> 30 | 4
+SELECT id, @n := v AS a, @n * 2 AS b FROM item ORDER BY b, id LIMIT 3 FOR UPDATE;
+--> [id int | a int | b int]
+--> 2 | 10 | 20
+--> 3 | 10 | 20
+--> 4 | 20 | 40

@@ -49,3 +49,27 @@ CALL handling();
 SELECT handled() AS seen;
 --> [seen text]
 --> 134134
+
+-- That includes warnings about values from tables.
+CREATE TABLE word (id int PRIMARY KEY, t text);
+--> OK
+INSERT INTO word VALUES (1, '1x'), (2, '2');
+--> OK, 2 affected
+CREATE PROCEDURE reading(kind int) IF kind < 3 THEN SELECT t + 1 INTO @x FROM word WHERE id = kind;
+  ELSE SET @x = (SELECT t + 1 FROM word WHERE id = kind - 2);
+  END IF;
+--> OK
+CREATE PROCEDURE watching() FOR kind IN 1..4 DO BEGIN
+  DECLARE CONTINUE HANDLER FOR SQLWARNING SET @seen = concat(@seen, kind);
+  CALL reading(kind);
+  END; END FOR;
+--> OK
+SET @seen = '';
+--> OK
+CALL reading(1);
+--> OK, 1 affected
+CALL watching();
+--> OK, 2 affected
+SELECT @seen AS seen;
+--> [seen text]
+--> 13
