@@ -68,6 +68,7 @@ final class LocalConnection {
     session.conversion = CatalogNames(image: context.image, session: context.session)
       .conversion(transactionTimeMicroseconds: context.transactionTimeMicroseconds)
     session.conversion.warn = context.warnings?.add
+    session.noteError = context.warnings?.noted.add
     session.statementTimestamp = context.statementTimeMicroseconds
     session.transactionID = context.transactionNumber
     session.user = context.session.user

@@ -1,10 +1,13 @@
 import SQLTypes
+import StorageWire
 import Synchronization
 
 /// What a statement has made to fit, for MySQL's SHOW WARNINGS. Threads of the local engine add to it too.
 package final class ValueWarnings: Sendable {
   /// As `max_error_count`.
   package static let maximumKept = 64
+  /// These depend on the plan, so only the client gets them, when its statement ends.
+  package let noted = NotedErrors()
   private let state = Mutex((kept: [SQLError](), count: 0))
   private let recent = Mutex<[SQLError]>([])
 

@@ -122,6 +122,7 @@ package final class MySQLBackend {
 
   func takeCompletion() -> Completion {
     completion.status = status
+    for error in session.state.valueWarnings?.noted.take() ?? [] { warn(error, level: "Warning") }
     defer { completion = Completion() }
     return completion
   }
@@ -162,6 +163,7 @@ package final class MySQLBackend {
   /// Ends the statement with an error.
   func failed(_ failure: SQLError) -> MySQLError {
     var error = failure
+    _ = session.state.valueWarnings?.noted.take()
     if error.sqlState == .uniqueViolation,
       case .index(var index)? = try? session.catalog.optionalRelation(
         RelationName(schema: error.schema, name: error.constraint ?? ""))

@@ -305,9 +305,11 @@ extension SessionState {
         database: database,
         formats: formats, workMemoryBytes: statementSettings.workMemoryBytes, epoch: epoch.number)
     cachedShardSettings = shared
-    return ShardSession(
+    var session = ShardSession(
       transactionTimeMicroseconds: transactionMicroseconds,
       statementTimeMicroseconds: fixedMicroseconds ?? statementMicroseconds, shared)
+    session.noteError = valueWarnings?.noted.add
+    return session
   }
 
   /// The catalog as the session's statements read it.

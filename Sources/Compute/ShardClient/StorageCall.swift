@@ -288,6 +288,7 @@ final class StorageCall: ShardCall {
       if request.clockQuestion?.tablets == [] { client.askedClocks[request.shardID] = response.clock }
     }
     if let locks = response.unloggedLocks { contact.transactions[transaction]?.unloggedLocks = locks }
+    for warning in response.warnings { request.session.noteError?(StorageMessages.error(warning)) }
     if response.isRefused { return acceptRefusal(response) }
     StorageMessages.add(response, to: &pending)
     if response.committedIndex != nil, request.commits {

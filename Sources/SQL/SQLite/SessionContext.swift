@@ -29,6 +29,8 @@ package final class SessionContext {
   package var unusedSettings: [ExactText: String] = [:]
   /// Called when `set_config` changes a setting, with name, value, and whether it is for the transaction only.
   package var onSetConfig: ((String, String, Bool) throws -> Void)?
+  /// Takes the warnings of `mysql_note`.
+  package var noteError: (@Sendable (SQLError) -> Void)?
   /// Whether a query leaves out a row because others have locked it.
   package var isRowHeld: ((_ tablet: Int64, _ key: [UInt8]) -> Bool)?
   /// The values of volatile calls in the expressions that are being computed, by their places.

@@ -39,6 +39,14 @@ package struct ShardSession: Sendable, Equatable {
   package let settings: Settings
   /// Set by the shard: updates are logged with all old values, for change streams.
   package var logsWholeRows = false
+  /// Takes the warnings of `mysql_note`, on any thread. It is neither sent nor compared.
+  package var noteError: (@Sendable (SQLError) -> Void)?
+
+  package static func == (left: Self, right: Self) -> Bool {
+    left.transactionTimeMicroseconds == right.transactionTimeMicroseconds
+      && left.statementTimeMicroseconds == right.statementTimeMicroseconds && left.settings == right.settings
+      && left.logsWholeRows == right.logsWholeRows
+  }
 
   package init(transactionTimeMicroseconds: Int64, statementTimeMicroseconds: Int64, _ settings: Settings) {
     (self.transactionTimeMicroseconds, self.statementTimeMicroseconds) = (

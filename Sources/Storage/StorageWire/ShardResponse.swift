@@ -46,6 +46,7 @@ package struct ShardResponse: Sendable, Equatable {
   package var takesFragments = false
   package var isPrepared = false
   package var unloggedLocks: UnloggedLocks?
+  package var warnings: [Kunlog_Storage_V1_SQLFailure] = []
 
   package init() {}
 
@@ -92,6 +93,7 @@ package struct ShardResponse: Sendable, Equatable {
     (isLast, allValues, term, appliedIndex) = (wire.isLast, Array(wire.allValues), wire.term, wire.appliedIndex)
     (takesFragments, isPrepared) = (wire.takesFragments, wire.isPrepared)
     unloggedLocks = UnloggedLocks(rawValue: wire.unloggedLocks.rawValue)
+    warnings = wire.warnings
   }
 
   package func write(to fields: inout FieldWriter) {
@@ -115,6 +117,7 @@ package struct ShardResponse: Sendable, Equatable {
     fields.flag(13, takesFragments)
     fields.flag(14, isPrepared)
     if let unloggedLocks { fields.integer(15, UInt64(unloggedLocks.rawValue)) }
+    for warning in warnings { fields.message(16, encodeSmall(warning)) }
   }
 }
 

@@ -86,6 +86,7 @@ struct FrequentMessageTests {
       (wire.isLast, wire.takesFragments, wire.isPrepared) = (chance.flag(), chance.flag(), chance.flag())
       if chance.flag() { wire.clock = time().wire }
       if chance.flag() { wire.unloggedLocks = chance.flag() ? .withChanges : .withoutChanges }
+      if chance.flag() { wire.warnings = [.with { $0.sqlState = "22012" }] }
       var fields = FieldWriter(capacity: 0)
       ShardResponse(wire: wire).write(to: &fields)
       let written = fields.bytes

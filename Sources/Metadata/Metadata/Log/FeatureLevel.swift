@@ -156,6 +156,8 @@ package enum FeatureLevel {
   package static let displacedRows: UInt32 = 27
   /// Shards report the locks that their logs lack, and coordinators check them before a decision.
   package static let unloggedLocks: UInt32 = 28
+  /// Shards run `mysql_note`, and report its warnings.
+  package static let notedErrors: UInt32 = 28
   /// MySQL's stored programs can be aggregates, and have OUT parameters of functions, TYPE OF, rows and loops over cursors.
   package static let extendedPrograms: UInt32 = 25
   /// Floats keep -0, `bpchar` keeps its blanks, arrays of `regclass` follow renames, and more operations follow collations.

@@ -28,31 +28,35 @@ struct CheckedRows: AnalyzerPart {
     let isSorted = !sorted.isEmpty && !isOneGroup && (select.distinct != .no || !skipped.hasOneRow(select))
     let stopsEarly = isLimited && skipped.mayStopEarly(select, order: sorted)
     // MySQL can move a part of HAVING into WHERE.
-    let skipsRows = stopsEarly || !keys.isEmpty && select.having?.conjuncts.allSatisfy(\.hasAggregate) == false
+    let skipsRows = stopsEarly || skipped.takesOnlyNotes || !keys.isEmpty && select.having?.conjuncts.allSatisfy(\.hasAggregate) == false
     let lifted = liftedColumns(of: select, skipsRows: skipsRows)
-    let inRows = skipsRows ? [:] : lifted.mapValues(intermediate).filter(\.value.hasCheck)
+    let inRows = skipsRows && !skipped.takesNotes ? [:] : lifted.mapValues(intermediate).filter(\.value.hasCheck)
     // WHERE checks the keys that it can repeat. All copies of a key must stay equal.
-    let checkedKeys = skipsRows ? [] : keys.map { intermediate($0).replacing(inRows) }
+    let checkedKeys = skipsRows && !skipped.takesNotes ? [] : keys.map { intermediate($0).replacing(inRows) }
     var placedKeys = keys.map(\.withoutChecks)
-    for (place, key) in checkedKeys.enumerated() where key.hasCheck && !key.canBeRepeated && !isLimited {
-      placedKeys[place] = guarded(key).withLocalWarnings
+    for (place, key) in checkedKeys.enumerated() where key.hasCheck && !key.canBeRepeated {
+      placedKeys[place] = skipsRows || isLimited ? skipped.unchecked(key) : guarded(key).withLocalWarnings
     }
     let relations = Set(select.from.flatMap(\.relations))
     func output(_ value: TypedExpression) -> TypedExpression {
       guard isGrouped else { return value.replacing(lifted) }
-      if case .aggregate = value { return skipsRows ? skipped.unchecked(value) : value.replacing(inRows) }
+      if case .aggregate = value { return skipsRows ? skipped.unchecked(value.replacing(inRows)) : value.replacing(inRows) }
+      if keys.contains(value) { return value.withoutChecks }
       // `LateTargets` could not tell these aggregates from the query's own.
       if case .subquery = value, value.contains({ $0.hasAggregate && $0.relations.isSubset(of: relations) }) {
-        return value.withoutChecks
+        return skipped.unchecked(value.mapChildren(output))
       }
-      return keys.contains(value) ? value.withoutChecks : value.mapChildren(output)
+      return value.mapChildren(output)
     }
-    let keyForms = Dictionary(zip(keys.map(\.withoutChecks), placedKeys).filter(\.1.hasCheck)) { first, _ in first }
-    func finished(_ value: TypedExpression) -> TypedExpression { guarded(value).replacing(keyForms) }
+    let keyForms = Dictionary(zip(keys.map(\.withoutChecks), placedKeys).filter { $0 != $1 }) { first, _ in first }
+    func unchecked(_ value: TypedExpression) -> TypedExpression { skipped.unchecked(value).replacing(keyForms) }
+    func finished(_ value: TypedExpression) -> TypedExpression {
+      skipped.takesOnlyNotes ? unchecked(value) : guarded(value).replacing(keyForms)
+    }
     placeInConditions(of: &select, skipsRows: skipsRows, lifted: inRows, keys: checkedKeys)
     (select.groupBy, sets) = (placedKeys, sets.map { $0.map { finished($0.withoutChecks) } })
     select.having = select.having.map {
-      isLimited && !isOneGroup ? skipped.unchecked($0) : finished(intermediate(output($0)))
+      isLimited && !isOneGroup ? unchecked(output($0)) : finished(intermediate(output($0)))
     }
     let order = sorted.map { finished(isSorted ? intermediate(output($0)) : $0.withoutChecks) }
     select.targets = select.targets.map { [select] target in
@@ -61,14 +65,15 @@ struct CheckedRows: AnalyzerPart {
       {
         return order[place]
       }
-      if stopsEarly, select.distinct != .no { return skipped.unchecked(target) }
+      if stopsEarly, select.distinct != .no { return unchecked(output(target)) }
       // MySQL computes these for a temporary table, and only copies them into the variables.
       if onlyReturned, select.distinct != .no || !keys.isEmpty && !target.hasAggregate {
         return finished(intermediate(output(target)))
       }
       guard !select.from.isEmpty else {
         let value = target.contains(intoQueries: false, \.isConditional) ? skipped.deferred(target) : target
-        return SkippedOperands(analyzer: analyzer).guarded(output(value))
+        let guarded = SkippedOperands(analyzer: analyzer).guarded(output(value))
+        return skipped.takesOnlyNotes ? guarded.withNotes : guarded
       }
       let value = finished(output(target))
       guard isLimited, !isOneGroup, select.distinct == .no else { return value }
@@ -158,9 +163,13 @@ struct CheckedRows: AnalyzerPart {
     of select: inout Select, skipsRows: Bool, lifted: [TypedExpression: TypedExpression], keys: [TypedExpression]
   ) {
     func prepared(_ test: TypedExpression) -> TypedExpression {
-      skipsRows ? skipped.unchecked(test) : test.replacing(lifted)
+      skipsRows ? skipped.unchecked(condition: test.replacing(lifted)) : test.replacing(lifted)
     }
+    let computedKeys = keys.filter { $0.hasCheck && $0.canBeRepeated }.map(computing)
     select.condition = select.condition.map(prepared)
+    if skipsRows, !computedKeys.isEmpty {
+      select.condition = .all((select.condition?.conjuncts ?? []) + computedKeys.map(skipped.unchecked(condition:)))
+    }
     select.from = select.from.map { $0.mapConditions { condition, _ in prepared(condition) } }
     // HAVING without groups has become a part of WHERE.
     var own = (select.condition?.conjuncts ?? []).map { $0.callsRoutine ? $0 : intermediate($0) }
@@ -178,7 +187,7 @@ struct CheckedRows: AnalyzerPart {
           condition = outerCondition(written, of: node, optional: optional, given: all)
         } else {
           // MySQL can drop an outer join whose columns nothing reads.
-          condition = written.withoutChecks
+          condition = skipped.unchecked(condition: written)
         }
       }
       return .join(
@@ -186,7 +195,7 @@ struct CheckedRows: AnalyzerPart {
         placed(right, isInner: isInner && [.inner, .right].contains(kind)), condition: condition)
     }
     select.from = select.from.map { placed($0, isInner: true) }
-    own += keys.filter { $0.hasCheck && $0.canBeRepeated }.map(computing)
+    if !skipsRows { own += computedKeys }
     guard select.condition?.hasCheck == true || own.contains(where: \.hasCheck) else { return }
     select.condition = filter(own, given: joined.filter { !$0.hasCheck })
   }
@@ -203,9 +212,10 @@ struct CheckedRows: AnalyzerPart {
     }
     guard given.allSatisfy({ $0.canBeRepeated && $0.relations.isSubset(of: join.relations) }),
       let checked = filter(written.conjuncts, given: given)
-    else { return written.withoutChecks }
+    else { return skipped.unchecked(condition: written) }
     if given.allSatisfy({ $0.relations.isDisjoint(with: optional) }) { return checked }
-    return .all(written.withoutChecks.conjuncts + (written.canBeRepeated ? [computing(checked)] : []))
+    guard written.canBeRepeated else { return skipped.unchecked(condition: written) }
+    return .all(written.withoutChecks.conjuncts + [computing(checked)])
   }
 
   /// A condition whose checks run last, for the rows that pass its other conjuncts and the given ones. SQLite and the planner

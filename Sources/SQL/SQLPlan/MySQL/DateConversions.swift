@@ -38,6 +38,23 @@ struct DateConversions: AnalyzerPart {
     return function.countsDays && analyzer.hasMySQLCalendar ? [.integer(DateRules.commonYearZero.rawValue)] : []
   }
 
+  /// Where a strict statement reads a text as a date without failing, it notes the error. The last argument is the rules.
+  func noted(_ arguments: [TypedExpression], of function: String) -> [TypedExpression] {
+    let (text, others) = (arguments[0], Array(arguments.dropFirst().dropLast()))
+    guard analyzer.checks.notedMode != nil, analyzer.checks.reach != .nothing, analyzer.expressionLevel == nil, isInCondition, text.kind == .text,
+      text.literal == nil, others.allSatisfy({ $0.literal != nil }), let given = arguments.last?.literal?.integerValue,
+ !text.relations.contains(where: hasExpressionIndex)
+    else { return arguments }
+    let strict = TypedExpression.integer(Int(given) | DateRules.strict.rawValue)
+    return [.note([.text(function), text] + others + [strict], text.type)] + arguments.dropFirst()
+  }
+
+  /// Such an index would not match an expression with a note.
+  private func hasExpressionIndex(_ relation: Int) -> Bool {
+    guard case .table(let table) = analyzer.rangeTable[relation].source else { return false }
+    return planner.image.indexes(of: table.id).contains { $0.parts.contains { $0.expression != nil } }
+  }
+
   /// nil if no rule applies to the conversion.
   func converted(_ value: TypedExpression, to type: SQLType, _ given: DateRules?) throws(SQLError) -> TypedExpression? {
     let rules = given ?? implicitRules
@@ -45,7 +62,8 @@ struct DateConversions: AnalyzerPart {
     guard analyzer.hasRevisedCalls, !value.kind.isTemporal || needsInstant || rules.contains([.cast, .rounding])
     else { return nil }
     let value = try type.base == .time ? value : withZeroMonth(value)
-    let arguments = [value] + value.type.literals + type.literals + [.integer(rules.rawValue)]
+    var arguments = [value] + value.type.literals + type.literals + [.integer(rules.rawValue)]
+    if given != nil { arguments = noted(arguments, of: Self.conversion) }
     let result = try typing.apply(Self.conversion, arguments, type)
     // A comparison needs the text of an invalid date.
     guard result.isNullLiteral, rules.contains(.cast) else { return result }

@@ -4,10 +4,14 @@ import SQLTypes
 
 /// The errors and warnings of a division by zero or a non-numeric string. The analysis wraps such operands in checks, and
 /// `CheckedRows` and `SkippedOperands` then limit the checks to the rows and operands that MySQL computes.
+///
+/// Where MySQL's plan decides that, a strict statement gets notes instead. A note warns the client, and runs on any node.
 struct ExpressionConditions: AnalyzerPart {
   /// The parts of a query that strict mode checks.
   enum Reach {
     case outsideQueries, nothing, functionArguments
+    /// MySQL may leave rows unread, so a check could fail a statement that it accepts.
+    case onlyNotes
     /// Also the values that SELECT … INTO assigns.
     case returned
     case everything
@@ -19,7 +23,11 @@ struct ExpressionConditions: AnalyzerPart {
     var nextReach: Reach?
     /// The statement's mode, which also applies in its views.
     var mode: MySQLMode = []
+    /// The mode of a strict write or assignment; nil if the statement gets no notes.
+    var notedMode: MySQLMode?
     var hasChecks = false
+    /// Whether one of them can fail, or warns the handlers of a program.
+    var hasExactChecks = false
     /// The number of values that `SkippedOperands` keeps.
     var keptCount = 0
     /// For each query of WITH, by its id.
@@ -46,11 +54,17 @@ struct ExpressionConditions: AnalyzerPart {
   /// Whether it is an error or a warning.
   var isChecked: Bool { isStrict || analyzer.isProgramExpression || analyzer.checks.mode.contains(.warns) && isInQuery }
 
+  /// Whether it gets at least a note.
+  var isNoted: Bool {
+    guard analyzer.checks.notedMode != nil, analyzer.expressionLevel == nil else { return false }
+    return analyzer.checks.reach == .onlyNotes || analyzer.checks.reach == .functionArguments && isInQuery
+  }
+
   private var isInQuery: Bool {
     switch analyzer.clause {
     case .select, .joinOn, .whereClause, .groupBy, .having, .orderBy, .aggregateArgument, .windowArgument,
       .windowDefinition:
-      analyzer.checks.reach != .nothing && analyzer.checks.reach != .outsideQueries && analyzer.expressionLevel == nil
+      ![.nothing, .onlyNotes, .outsideQueries].contains(analyzer.checks.reach) && analyzer.expressionLevel == nil
     default: false
     }
   }
@@ -59,6 +73,12 @@ struct ExpressionConditions: AnalyzerPart {
   var isStoring: Bool {
     analyzer.mysql?.isSuperset(of: [.strict, .errorForDivisionByZero]) == true
       && (analyzer.clause == .values || analyzer.clause == .updateSource)
+  }
+
+  func beginStatement() {
+    guard analyzer.mysql?.contains(.strictComparisons) == true, planner.image.featureLevel >= FeatureLevel.notedErrors
+    else { return }
+    analyzer.checks.notedMode = analyzer.mysql
   }
 
   /// Comes before the analysis of each query.
@@ -73,7 +93,7 @@ struct ExpressionConditions: AnalyzerPart {
     }
     switch statement.body {
     case .select(let core): if core.from.isEmpty, core.condition == nil { analyzer.mysql = mode }
-    case _ where statement.limit != nil && statement.orderBy.isEmpty: reach = .nothing
+    case _ where statement.limit != nil && statement.orderBy.isEmpty: if reach != .nothing { reach = .onlyNotes }
     // MariaDB fills the temporary table of a statement's own UNION before strict mode applies.
     default: if reach == .returned || outer == .outsideQueries && !isStoring { reach = .functionArguments }
     }
@@ -81,15 +101,16 @@ struct ExpressionConditions: AnalyzerPart {
     analyzer.checks.reach = reach
   }
 
-  /// IN, ANY, ALL and EXISTS get no checks: MySQL can stop at the first match, or turn them into joins.
+  /// IN, ANY, ALL and EXISTS get only notes: MySQL can stop at the first match, or turn them into joins.
   func subquery(_ subquery: Subquery, _ scope: Scope) throws(SQLError) -> TypedExpression {
     // It can be the left operand of IN, whose own query comes next.
     let pending = analyzer.checks.nextReach
     defer { analyzer.checks.nextReach = pending }
     analyzer.checks.nextReach =
       switch analyzer.checks.reach {
-      case _ where subquery.kind != .scalar: .nothing
-      case .outsideQueries: isStoring ? .everything : .nothing
+      case .nothing: .nothing
+      case _ where subquery.kind != .scalar: .onlyNotes
+      case .outsideQueries: isStoring ? .everything : .onlyNotes
       case .returned: analyzer.clause == .select ? .everything : .functionArguments
       case let reach: reach
       }
@@ -109,6 +130,14 @@ struct ExpressionConditions: AnalyzerPart {
 
   func joinCondition(_ written: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     try condition { () throws(SQLError) in try expressions.analyze(written, scope) }
+  }
+
+  /// The WHERE of a view that is written.
+  func viewCondition(_ written: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    guard analyzer.checks.notedMode != nil else { return try expressions.analyze(written, scope) }
+    let outer = exchange(&analyzer.checks.reach, with: .onlyNotes)
+    defer { analyzer.checks.reach = outer }
+    return SkippedRows(analyzer: analyzer).unchecked(condition: try expressions.analyze(written, scope))
   }
 
   /// A value of VALUES or SET.
@@ -135,14 +164,15 @@ struct ExpressionConditions: AnalyzerPart {
   ///
   /// - Parameter isEager: MySQL computes the divisor even if the dividend is NULL, as it does for all but decimals.
   func divisor(_ value: TypedExpression, isEager: Bool) -> TypedExpression {
-    guard isStoring || analyzer.checks.mode.contains(.errorForDivisionByZero) && isChecked, typing.hasExactFunctions,
+    let mode = isChecked ? analyzer.checks.mode : isNoted ? analyzer.checks.notedMode : nil
+    guard isStoring || mode?.contains(.errorForDivisionByZero) == true, typing.hasExactFunctions,
       value.literal.map({ MySQLValue($0, value.type).double() == 0 }) != false
     else { return value }
     return call("_divisor", [value], value.type, named: isEager && value.hasCheck ? Self.eagerCheck : Self.check)
   }
 
   func div(_ operands: [TypedExpression]) throws(SQLError) -> TypedExpression {
-    guard isChecked || isStoring else { return try typing.mysqlFunction("_div", operands) }
+    guard isChecked || isStoring || isNoted else { return try typing.mysqlFunction("_div", operands) }
     let right = try typing.converted(typing.unrounded(operands[1]), to: .numeric)
     return try typing.mysqlFunction("_div", [operands[0], divisor(right, isEager: operands.allSatisfy(\.isInteger))])
   }
@@ -182,6 +212,8 @@ struct ExpressionConditions: AnalyzerPart {
     -> TypedExpression
   {
     analyzer.checks.hasChecks = true
+    guard isChecked || isStoring && check == "_divisor" else { return typing.call(name, [.text(check)] + arguments, type, .mysqlNote) }
+    analyzer.checks.hasExactChecks = true
     let names = isStrict || isStoring ? [check] : [Self.onlyWarning, check]
     return typing.call(name, names.map { .text($0) } + arguments, type, isStoring ? .mysqlBrief : .mysqlCall)
   }
@@ -198,13 +230,31 @@ extension TypedExpression {
 
   private var isWarning: Bool { check?.arguments[0] == .text(ExpressionConditions.onlyWarning) }
 
+  private var isNote: Bool { check?.signature.implementation == .mysqlNote }
+
+  /// Turns its checks into notes. Those are ordinary calls, which the planner may move.
+  var withNotes: TypedExpression { withOwnNotes.mapQueries { $0.mapAllExpressions(\.withNotes) } }
+
+  private var withOwnNotes: TypedExpression {
+    let value = mapChildren(\.withOwnNotes)
+    return value.check.map { .note(Array($0.arguments.dropFirst(isWarning ? 1 : 0)), $0.type) } ?? value
+  }
+
+  /// - Parameter call: the name and arguments of a `MySQLFunction` that may fail. The result is its first argument.
+  static func note(_ call: [TypedExpression], _ type: SQLType) -> TypedExpression {
+    let signature = FunctionSignature(
+      kind: .function, name: "note", argumentTypes: call.map(\.type), resultType: type, isStrict: false,
+      implementation: .mysqlNote)
+    return .call(.init(signature: signature, arguments: call, type: type))
+  }
+
   var withOnlyWarnings: TypedExpression {
     withOwnWarnings.mapQueries { $0.mapAllExpressions(\.withOnlyWarnings.withLocalWarnings) }
   }
 
   private var withOwnWarnings: TypedExpression {
     let value = mapChildren(\.withOwnWarnings)
-    guard let call = value.check, !isWarning else { return value }
+    guard let call = value.check, !isWarning, !isNote else { return value }
     let arguments = [.text(ExpressionConditions.onlyWarning)] + call.arguments
     let signature = FunctionSignature(
       kind: .function, name: call.signature.name, argumentTypes: arguments.map(\.type), resultType: call.type,
@@ -237,11 +287,11 @@ extension TypedExpression {
     return mapChildren { $0.withLateChecks(inAggregates: inAggregates) }.late
   }
 
-  /// Only the compute node can warn.
+  /// Only the compute node can warn the handlers of a program.
   var withLocalWarnings: TypedExpression { (isWarning ? late : self).mapChildren(\.withLocalWarnings) }
 
   private var late: TypedExpression {
-    guard var call = check else { return self }
+    guard var call = check, !isNote else { return self }
     call.signature = FunctionSignature(
       kind: .function, name: ExpressionConditions.lateCheck, argumentTypes: call.argumentTypes, resultType: call.type,
       isStrict: false, volatility: .volatile, implementation: .sqlite("mysql_local"))

@@ -68,10 +68,34 @@ struct SkippedRows: AnalyzerPart {
     return skipsValues ? unchecked(query) : query
   }
 
-  /// Unlike `withoutChecks`, it also reaches the subqueries in FROM, which the range table holds.
-  func unchecked(_ value: TypedExpression) -> TypedExpression { value.mapQueries(unchecked).withoutChecks }
+  /// Turns the checks into notes, or removes them. It also reaches the subqueries in FROM, which the range table holds.
+  func unchecked(_ value: TypedExpression) -> TypedExpression {
+    let plain = noted(value.mapQueries(unchecked))
+    guard takesNotes, value.hasCheck else { return plain }
+    // A kept operand is volatile, and would change the plan.
+    let guarded = noted(SkippedOperands(analyzer: analyzer).guarded(value))
+    return guarded.isVolatile ? plain : guarded
+  }
 
-  private func unchecked(_ query: Query) -> Query { withUncheckedSources(query).mapAllExpressions(\.withoutChecks) }
+  /// The same for WHERE or ON. There SQLite stops at the operand that decides, and a comparison must stay usable as a key.
+  func unchecked(condition: TypedExpression) -> TypedExpression {
+    switch condition {
+    case .and, .or: condition.mapChildren(unchecked(condition:))
+    default: noted(condition.mapChildren(unchecked(_:)).mapQueries(unchecked))
+    }
+  }
+
+  var takesNotes: Bool { analyzer.checks.notedMode != nil }
+
+  /// Whether the present query gets no checks but notes.
+  var takesOnlyNotes: Bool {
+    let checks = analyzer.checks
+    return takesNotes && (checks.reach == .onlyNotes || checks.reach == .functionArguments && !checks.hasExactChecks)
+  }
+
+  private func noted(_ value: TypedExpression) -> TypedExpression { takesNotes ? value.withNotes : value.withoutChecks }
+
+  private func unchecked(_ query: Query) -> Query { withUncheckedSources(query).mapAllExpressions(noted) }
 
   /// For subqueries that perhaps no row needs. Shards would run an uncorrelated one in advance.
   func deferred(_ value: TypedExpression) -> TypedExpression {
@@ -89,7 +113,7 @@ struct SkippedRows: AnalyzerPart {
     walker.walk(query)
     for id in relations {
       switch analyzer.rangeTable[id].source {
-      case .subquery(let inner): analyzer.rangeTable.replace(id, .subquery(inner.mapAllExpressions(\.withoutChecks)))
+      case .subquery(let inner): analyzer.rangeTable.replace(id, .subquery(inner.mapAllExpressions(noted)))
       case .commonTable(let table): analyzer.checks.uses[table, default: []].append(.someRows)
       default: break
       }

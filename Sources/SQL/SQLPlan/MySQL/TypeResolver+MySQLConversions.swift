@@ -63,7 +63,7 @@ extension TypeResolver {
   func numericText(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
     let conditions = ExpressionConditions(analyzer: analyzer)
     let isWrite = mysql?.intersection([.strictComparisons, .assigns]) == .strictComparisons
-    guard isWrite || conditions.isChecked, value.kind == .text, value.type != .json,
+    guard isWrite || conditions.isChecked || conditions.isNoted, value.kind == .text, value.type != .json,
       hasExactFunctions, try labelNumber(value) == nil
     else { return value }
     let kind = target.base == .int8 ? "INTEGER" : target == .float8 ? "DOUBLE" : "DECIMAL"
@@ -348,6 +348,7 @@ extension FunctionImplementation {
   static let mysqlCall = sqlite("mysql_call")
   /// The same for functions that a storage node may run on its loop.
   static let mysqlBrief = sqlite("mysql_brief")
+  static let mysqlNote = sqlite("mysql_note")
 }
 
 extension SQLType {

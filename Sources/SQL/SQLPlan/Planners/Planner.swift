@@ -173,6 +173,7 @@ package struct Planner: Sendable {
       }
     var isVolatile = false
     analyzer.mysql = statement.mysqlMode
+    ExpressionConditions(analyzer: analyzer).beginStatement()
     analyzer.dependencies.isMySQL = analyzer.mysql != nil
     let plan: Plan
     let columns: [Query.Column]

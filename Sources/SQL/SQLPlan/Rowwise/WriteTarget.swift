@@ -202,8 +202,8 @@ extension WriteAnalyzer {
     let outerCollation = exchange(&analyzer.viewCollation, with: select.viewCollation)
     defer { analyzer.viewCollation = outerCollation }
     if let condition = core.condition {
-      target.conditions.append(
-        (view.name, try typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: -1), false))
+      let test = try ExpressionConditions(analyzer: analyzer).viewCondition(condition, scope)
+      target.conditions.append((view.name, try typing.coerceToBoolean(test, clause: "WHERE", at: -1), false))
     }
     guard let values = try? returningTargets(core.targets, scope).0 else { throw refusal }
     let option = planner.image.properties(of: view.id).option("check_option")

@@ -35,6 +35,7 @@ final class TabletFunctions {
     context.leaveRecordedSessions()
     context.conversion.transactionTimestamp = session.transactionTimeMicroseconds
     context.statementTimestamp = session.statementTimeMicroseconds
+    context.noteError = session.noteError
     let new = session.settings
     guard new !== settings else { return }
     // The next comparison is quicker with the same object.

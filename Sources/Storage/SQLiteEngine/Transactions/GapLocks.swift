@@ -58,6 +58,9 @@ struct GapLocks {
   mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for transaction: EngineTransaction) -> Lock {
     let (owner, marks) = (transaction.id, Self.marks(of: transaction, for: fragment))
     lastNumber += 1
+    // The lock runs the fragment on rows of other transactions.
+    var session = session
+    session.noteError = nil
     let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
     var lock = Lock(
       number: lastNumber, owner: owner, savepoint: transaction.savepoints.last,

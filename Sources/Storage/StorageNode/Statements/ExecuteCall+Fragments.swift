@@ -162,7 +162,10 @@ extension ExecuteCall {
     return pendingBytes < Self.messageBytes || isGuest ? true : await flush()
   }
 
+  func addWarnings() { for error in noted.take() { pending.warnings.append(Failures.message(error)) } }
+
   private func flush() async -> Bool {
+    addWarnings()
     (hasSentRows, pendingBytes) = (true, 0)
     let message = exchange(&pending, with: ShardResponse())
     return (try? await writer.send(message)) != nil

@@ -53,6 +53,7 @@ final class ExecuteCall {
   let preparation: PrepareMessage?
   var pending = ShardResponse()
   var pendingBytes = 0
+  let noted = NotedErrors()
   /// Rows were sent, so the request cannot be repeated unnoticed.
   var hasSentRows = false
   /// The result, for the metrics.
@@ -105,6 +106,7 @@ final class ExecuteCall {
     (epoch, sequence) = (decoded.session.settings.epoch, decoded.sequence)
     ticket =
       epoch > 0 && decoded.options.commit ? CommitTicket(epoch: epoch, slot: decoded.slot, sequence: sequence) : nil
+    session.noteError = noted.add
     service.clock.observe(decoded.clock)
   }
 
@@ -233,6 +235,7 @@ final class ExecuteCall {
   private func answer() -> Wait? {
     step = .ended
     if result != .gone {
+      addWarnings()
       (pending.isLast, pending.clock) = (isInSeries, service.clock.last)
       if shape.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
       guard writer.isReady else {
