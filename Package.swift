@@ -542,7 +542,7 @@ let package = Package(
           "LocalSQL",
           [
             "Cancellation", "EventLoop", "Metadata", "MySQLParser", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree",
-            "SQLTypes", "SQLite", "Settings", "SystemCatalog",
+            "SQLTypes", "SQLite", "Settings", "StorageWire", "SystemCatalog",
           ], optimizedForSize),
         target("RowStreams", ["Cancellation", "EventLoop", "LocalSQL", "SQLTypes", "SessionModel", "ShardClient"]),
         target(

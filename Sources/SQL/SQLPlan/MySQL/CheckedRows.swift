@@ -28,7 +28,9 @@ struct CheckedRows: AnalyzerPart {
     let isSorted = !sorted.isEmpty && !isOneGroup && (select.distinct != .no || !skipped.hasOneRow(select))
     let stopsEarly = isLimited && skipped.mayStopEarly(select, order: sorted)
     // MySQL can move a part of HAVING into WHERE.
-    let skipsRows = stopsEarly || skipped.takesOnlyNotes || !keys.isEmpty && select.having?.conjuncts.allSatisfy(\.hasAggregate) == false
+    let skipsRows =
+      stopsEarly || skipped.takesOnlyNotes
+      || !keys.isEmpty && select.having?.conjuncts.allSatisfy(\.hasAggregate) == false
     let lifted = liftedColumns(of: select, skipsRows: skipsRows)
     let inRows = skipsRows && !skipped.takesNotes ? [:] : lifted.mapValues(intermediate).filter(\.value.hasCheck)
     // WHERE checks the keys that it can repeat. All copies of a key must stay equal.
@@ -40,7 +42,9 @@ struct CheckedRows: AnalyzerPart {
     let relations = Set(select.from.flatMap(\.relations))
     func output(_ value: TypedExpression) -> TypedExpression {
       guard isGrouped else { return value.replacing(lifted) }
-      if case .aggregate = value { return skipsRows ? skipped.unchecked(value.replacing(inRows)) : value.replacing(inRows) }
+      if case .aggregate = value {
+        return skipsRows ? skipped.unchecked(value.replacing(inRows)) : value.replacing(inRows)
+      }
       if keys.contains(value) { return value.withoutChecks }
       // `LateTargets` could not tell these aggregates from the query's own.
       if case .subquery = value, value.contains({ $0.hasAggregate && $0.relations.isSubset(of: relations) }) {

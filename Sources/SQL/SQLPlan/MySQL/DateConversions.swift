@@ -41,9 +41,10 @@ struct DateConversions: AnalyzerPart {
   /// Where a strict statement reads a text as a date without failing, it notes the error. The last argument is the rules.
   func noted(_ arguments: [TypedExpression], of function: String) -> [TypedExpression] {
     let (text, others) = (arguments[0], Array(arguments.dropFirst().dropLast()))
-    guard analyzer.checks.notedMode != nil, analyzer.checks.reach != .nothing, analyzer.expressionLevel == nil, isInCondition, text.kind == .text,
+    guard analyzer.checks.notedMode != nil, analyzer.hasRevisedDates, analyzer.checks.reach != .nothing,
+      analyzer.expressionLevel == nil, isInCondition, text.kind == .text,
       text.literal == nil, others.allSatisfy({ $0.literal != nil }), let given = arguments.last?.literal?.integerValue,
- !text.relations.contains(where: hasExpressionIndex)
+      !text.relations.contains(where: hasExpressionIndex)
     else { return arguments }
     let strict = TypedExpression.integer(Int(given) | DateRules.strict.rawValue)
     return [.note([.text(function), text] + others + [strict], text.type)] + arguments.dropFirst()

@@ -1,3 +1,4 @@
+import Metadata
 import MySQLValues
 import SQLTree
 import SQLTypes
@@ -212,7 +213,9 @@ struct ExpressionConditions: AnalyzerPart {
     -> TypedExpression
   {
     analyzer.checks.hasChecks = true
-    guard isChecked || isStoring && check == "_divisor" else { return typing.call(name, [.text(check)] + arguments, type, .mysqlNote) }
+    guard isChecked || isStoring && check == "_divisor" else {
+      return typing.call(name, [.text(check)] + arguments, type, .mysqlNote)
+    }
     analyzer.checks.hasExactChecks = true
     let names = isStrict || isStoring ? [check] : [Self.onlyWarning, check]
     return typing.call(name, names.map { .text($0) } + arguments, type, isStoring ? .mysqlBrief : .mysqlCall)

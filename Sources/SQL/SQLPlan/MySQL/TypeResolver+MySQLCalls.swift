@@ -103,6 +103,7 @@ extension TypeResolver {
       }
     }
     values += dateConversions.rulesArgument(of: function, letters, arguments)
+    if function.takesDateRules, rare == nil { values = dateConversions.noted(values, of: function.name) }
     if name == "concat" { values = values.skippingEffectsAfterNull(self) }
     let type = resultType ?? Self.types[function.result] ?? .text.with(collation: collation)
     let result =

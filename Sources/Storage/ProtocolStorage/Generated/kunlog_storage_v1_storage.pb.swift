@@ -1339,6 +1339,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
     set {_uniqueStorage()._unloggedLocks = newValue}
   }
 
+  /// The errors that `mysql_note` has caught since the previous message: the first of each SQLSTATE.
+  package var warnings: [Kunlog_Storage_V1_SQLFailure] {
+    get {_storage._warnings}
+    set {_uniqueStorage()._warnings = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -3615,7 +3621,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0\u{3}is_prepared\0\u{3}unlogged_locks\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0\u{3}is_prepared\0\u{3}unlogged_locks\0\u{1}warnings\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -3633,6 +3639,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _takesFragments: Bool = false
     var _isPrepared: Bool = false
     var _unloggedLocks: Kunlog_Storage_V1_UnloggedLocks = .none
+    var _warnings: [Kunlog_Storage_V1_SQLFailure] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -3658,6 +3665,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _takesFragments = source._takesFragments
       _isPrepared = source._isPrepared
       _unloggedLocks = source._unloggedLocks
+      _warnings = source._warnings
     }
   }
 
@@ -3691,6 +3699,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._takesFragments) }()
         case 14: try { try decoder.decodeSingularBoolField(value: &_storage._isPrepared) }()
         case 15: try { try decoder.decodeSingularEnumField(value: &_storage._unloggedLocks) }()
+        case 16: try { try decoder.decodeRepeatedMessageField(value: &_storage._warnings) }()
         default: break
         }
       }
@@ -3748,6 +3757,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if _storage._unloggedLocks != .none {
         try visitor.visitSingularEnumField(value: _storage._unloggedLocks, fieldNumber: 15)
       }
+      if !_storage._warnings.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._warnings, fieldNumber: 16)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3772,6 +3784,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._takesFragments != rhs_storage._takesFragments {return false}
         if _storage._isPrepared != rhs_storage._isPrepared {return false}
         if _storage._unloggedLocks != rhs_storage._unloggedLocks {return false}
+        if _storage._warnings != rhs_storage._warnings {return false}
         return true
       }
       if !storagesAreEqual {return false}

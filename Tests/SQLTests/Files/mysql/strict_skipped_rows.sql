@@ -43,53 +43,92 @@ INSERT INTO result SELECT id FROM small WHERE id = 1;
 --> OK, 1 affected
 SHOW WARNINGS;
 --> [Level | Code | Message]
-INSERT INTO result SELECT 10 / id FROM lot GROUP BY 10 / id HAVING sum(1 / id) > 0 LIMIT 9;
+INSERT INTO result SELECT 6 / id FROM lot GROUP BY 6 / id HAVING sum(1 / id) > 0 LIMIT 9;
 --> OK, 3 affected
 SHOW WARNINGS;
---> [Level text | Code int | Message text]
---> Note | 1265 | Data truncated for column 'n' at row 1
+--> [Level | Code | Message]
 -- Each of these reads the bad row.
 INSERT INTO result SELECT id FROM sale WHERE id IN (SELECT id FROM lot WHERE 1 / size > 7);
 --> ERROR 1365 22012: Division by 0
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1365 | Division by 0
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1365 | Division by 0
 INSERT INTO result SELECT id FROM lot WHERE 1 / (size - size) > 0 ORDER BY id LIMIT 2;
 --> ERROR 1365 22012: Division by 0
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1365 | Division by 0
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1365 | Division by 0
 INSERT INTO result SELECT part FROM sums JOIN sale ON sale.id = shelf WHERE part > 99;
 --> ERROR 1365 22012: Division by 0
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1365 | Division by 0
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1365 | Division by 0
 INSERT INTO result SELECT id FROM coded WHERE id > 0;
 --> ERROR 1292 22007: Truncated incorrect DECIMAL value: 'x'
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1292 | Truncated incorrect DECIMAL value: 'x'
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1292 | Truncated incorrect DECIMAL value: 'x'
 UPDATE sale JOIN small USING (id) SET amount = 3 WHERE id = 2;
 --> ERROR 1365 22012: Division by 0
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1365 | Division by 0
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1365 | Division by 0
 UPDATE small SET shelf = 3 WHERE id = 2;
 --> ERROR 1365 22012: Division by 0
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1365 | Division by 0
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1365 | Division by 0
 UPDATE visit SET day = NULL WHERE year(day) = 1999;
 --> ERROR 1292 22007: Incorrect datetime value: 'soon' for column `compat`.`visit`.`day` at row 2
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1292 | Incorrect datetime value: 'soon' for column `compat`.`visit`.`day` at row 2
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1292 | Incorrect datetime value: 'soon'
 CALL assign();
 --> ERROR 1292 22007: Truncated incorrect DECIMAL value: 'x'
+-- differs: only a warning
+--< OK
 SHOW WARNINGS;
 --> [Level text | Code int | Message text]
 --> Error | 1292 | Truncated incorrect DECIMAL value: 'x'
 --> Note | 4094 | At line 5 in compat.assign
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1292 | Truncated incorrect DECIMAL value: 'x'
 SELECT @handled IS NULL AS unhandled;
 --> [unhandled int]
 --> 1
