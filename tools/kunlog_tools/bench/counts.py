@@ -214,10 +214,12 @@ def count_system_calls(site: Site, names: list[str]) -> dict[str, Counts]:
     counts = {}
     for name in names:
         samples = [Counter((node, call) for moment, node, call in calls if start <= moment < end) for start, end in periods[name]]
-        median, times = sorted(samples, key=Counter.total)[SAMPLES // 2], LOADS[name].times
+        # The mean, because a replica's checkpoint falls into only some samples. A median has all of it or nothing.
+        total, times = sum(samples[1:], samples[0]), LOADS[name].times
+        runs = times * SAMPLES
         syncs = [sum(number for (_, call), number in sample.items() if call in ("fsync", "fdatasync")) for sample in samples]
-        counts[name] = {"system-calls": median.total() / times, "syncs": statistics.median(syncs) / times}
-        lines = [f"{node:12} {call:16} {number / times:6.2f}\n" for (node, call), number in sorted(median.items())]
+        counts[name] = {"system-calls": total.total() / runs, "syncs": statistics.median(syncs) / times}
+        lines = [f"{node:12} {call:16} {number / runs:6.2f}\n" for (node, call), number in sorted(total.items())]
         (site.kept / f"{name}.system-calls").write_text("".join(lines))
     return counts
 
