@@ -245,6 +245,9 @@ struct RoutineRequests {
         answer = try await collect(
           session.run(command, tree, statement.values, scope, endsTransaction: false), keeping: statement.keptRows)
         (answer.runsTogether, answer.outputs) = (writes != nil, session.state.routines.outputs)
+        if case .insert(let insert) = tree, insert.onConflict?.action == .nothing, session.writes.skippedRows > 0 {
+          answer.conditions = [SQLError(mysql: 1062, "Duplicate entry: a row was skipped")]
+        }
       }
       return answer
     } catch { throw scope.reason(for: error) }

@@ -24,8 +24,9 @@ extension Call {
       throw error
     }
     if case .loop = action, jump == nil { mysql.unhandledWarnings = [] }
+    let duplicates = exchange(&mysql.duplicateWarnings, with: [])
     guard watchesWarnings, jump == nil else { return jump }
-    return try handleWarnings()
+    return try handleWarnings(and: duplicates)
   }
 
   /// Makes a statement warn about values for a caller's handler. That can slow a query, so it is done only where the procedure may end.
@@ -54,7 +55,9 @@ extension Call {
     return result.scalar == .boolean(true)
   }
 
-  private func handleWarnings() throws(SQLError) -> Jump? { try handle(ask(.valueWarnings(clears: false)).conditions) }
+  private func handleWarnings(and others: [SQLError] = []) throws(SQLError) -> Jump? {
+    try handle(ask(.valueWarnings(clears: false)).conditions + others)
+  }
 
   /// The last warning that has a handler decides.
   func handle(_ warnings: [SQLError]) throws(SQLError) -> Jump? {

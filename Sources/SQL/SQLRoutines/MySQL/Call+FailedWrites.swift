@@ -39,7 +39,7 @@ extension Call {
       savepoint = try setSavepoint()
     }
     rowCount = answers.reduce(0) { $0 + $1.count }
-    mysql.conditions = []
+    (mysql.conditions, mysql.duplicateWarnings) = ([], answers.flatMap(\.conditions))
     if let id = answers.compactMap(\.insertID).first { interpreter.nestedInsertID = id }
     return true
   }

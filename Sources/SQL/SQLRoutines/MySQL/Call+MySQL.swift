@@ -20,6 +20,8 @@ struct MySQLState {
   var callerHandlers: [Program.Handler] = []
   /// The warnings of the last statement, if no handler has taken them. A procedure passes them to its caller.
   var unhandledWarnings: [SQLError] = []
+  /// Those for the rows that the running INSERT IGNORE has skipped in a function or trigger.
+  var duplicateWarnings: [SQLError] = []
   /// Whether this call or one that waits for it has a handler.
   var isGuarded = false
   /// Set once an error has found no handler, so that none sees it on its way out.
@@ -243,6 +245,7 @@ extension Call {
     let isDo = targets?.isEmpty == true
     let answer = try run(.query(sql), keeping: targets == nil ? 0 : 1, purpose: isDo ? .expression : .statement)
     rowCount = isDo ? 0 : answer.count
+    if mysql.isGuarded { mysql.duplicateWarnings = answer.conditions }
     if caught == nil || sql.tree.namesTable { mysql.conditions = [] }
     if let id = answer.insertID, !mysql.isTopLevel { interpreter.nestedInsertID = id }
     guard let targets = targets.map(spread), !targets.isEmpty else { return nil }

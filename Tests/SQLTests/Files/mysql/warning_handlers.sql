@@ -73,3 +73,16 @@ CALL watching();
 SELECT @seen AS seen;
 --> [seen text]
 --> 13
+
+-- A function's handler runs once for the rows that INSERT IGNORE skips.
+CREATE FUNCTION skipping() RETURNS int BEGIN
+  DECLARE runs int DEFAULT 0;
+  DECLARE CONTINUE HANDLER FOR 1062 SET runs = runs + 1;
+  INSERT IGNORE INTO item VALUES (1), (1), (2);
+  INSERT IGNORE INTO item VALUES (3);
+  RETURN runs;
+  END;
+--> OK
+SELECT skipping() AS runs;
+--> [runs int]
+--> 1
