@@ -320,7 +320,9 @@ package final class MySQLBackend {
   }
 
   private func preparedText(_ source: Expression) async throws(SQLError) -> PreparedText {
-    let text = try await next(of: MySQLScript(evaluate([source])[0].bytes(.standard)), mayHaveMore: false).text.text
+    let value = try await evaluate([source])[0]
+    let bytes = value.type == .latin1Literal ? Array(value.text().utf8) : value.bytes(.standard)
+    let text = try await next(of: MySQLScript(bytes), mayHaveMore: false).text.text
     switch try await parse(text, arguments: nil).statement {
     case .prepare, .execute, .executeImmediate, .with: throw SQLError(mysql: 1295, "This statement cannot be prepared")
     case .program: return (text, try await describe(text).parameterCount, true)

@@ -22,6 +22,9 @@ struct VariableType: Sendable, Hashable {
     let outer = isNational && database != nil ? try? MySQLCollation.of(characterSet: "utf8mb3") : database
     var type = type
     type.collation = outer.flatMap { clause.lastNamed(in: $0) } ?? clause.lastNamed
-    return type.completed(outer ?? .standard)
+    type = type.completed(outer ?? .standard)
+    // Otherwise MD5 and the other functions of bytes would read question marks.
+    if database != nil, type.collation?.characterSet == "latin1" { type.enforceCharacterSet() }
+    return type
   }
 }

@@ -20,14 +20,19 @@ struct CharacterSets: AnalyzerPart {
   }
 
   /// A column, cast or variable loses its collation beside another one of a wider character set.
+  /// A stored function's result loses its collation beside any of them.
   func withoutNarrower(_ texts: [TypedExpression]) -> [TypedExpression] {
     guard texts.count > 1, let order = texts.first(where: \.type.isFolded)?.type.folding?.former,
       texts.contains(where: { Self.order(of: $0) ?? order != order }), mixed.isRevised,
       !texts.contains(where: \.hasExplicitCollation)
     else { return texts }
-    let rivals = texts.filter { Self.order(of: $0) != nil && !literals.isCoercible($0) }.map { ($0, width(of: [$0])) }
+    let rivals = texts.filter { Self.order(of: $0) != nil && !literals.isCoercible($0) }
+      .map { ($0, width(of: [$0], countsResults: false)) }
     return texts.filter { text in
-      let own = width(of: [text])
+      let own = width(of: [text], countsResults: false)
+      if own == 0, width(of: [text]) > 0 {
+        return !rivals.contains { $0.1 > 0 && !literals.isInConnectionCharacterSet($0.0) }
+      }
       return own == 0 || !rivals.contains { givesWay(text, own, to: $0.0, $0.1) }
     }
   }
@@ -57,7 +62,9 @@ struct CharacterSets: AnalyzerPart {
   }
 
   /// The largest width of the columns, casts and variables that give these texts their collations.
-  func width(of texts: [TypedExpression]) -> UInt8 {
+  ///
+  /// - Parameter countsResults: whether the results of stored functions count too.
+  func width(of texts: [TypedExpression], countsResults: Bool = true) -> UInt8 {
     texts.map { text -> UInt8 in
       guard text.kind == .text else { return 0 }
       if let width = Self.width(ofChanging: text) { return width }
@@ -65,7 +72,7 @@ struct CharacterSets: AnalyzerPart {
       case .constant: return text.isVariableText ? text.type.collation?.width ?? 0 : 0
       case .call(let call) where call.givesImplicitCollation: return call.type.collation?.width ?? 0
       case .call(let call) where call.givesJSONText: return 0
-      case .call(let call) where call.isRoutine: return call.type.collation?.width ?? 0
+      case .call(let call) where call.isRoutine: return countsResults ? call.type.collation?.width ?? 0 : 0
       case .call(let call) where call.isEncoder && areRevised: return 1
       case .parameter:
         let isKnown = planner.session.variables?.hasDatabaseCollation == true
@@ -74,9 +81,9 @@ struct CharacterSets: AnalyzerPart {
         guard text.type.isFolded else { return 0 }
         return typing.declaredType(of: text)?.collation?.width
           ?? literals.source(of: text).map { width(of: $0.query.values(ofColumn: $0.index)) } ?? 0
-      case .aggregate(let call): return width(of: call.arguments)
-      case .window(let call): return width(of: call.arguments)
-      default: return width(of: text.children)
+      case .aggregate(let call): return width(of: call.arguments, countsResults: countsResults)
+      case .window(let call): return width(of: call.arguments, countsResults: countsResults)
+      default: return width(of: text.children, countsResults: countsResults)
       }
     }.max() ?? 0
   }

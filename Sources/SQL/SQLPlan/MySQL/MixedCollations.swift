@@ -148,6 +148,11 @@ struct MixedCollations: AnalyzerPart {
     return typing.retyped(value, .text.with(collation: .general))
   }
 
+  /// A text without a collation. It gets the default one where a user variable may keep it.
+  func assignable(_ text: TypedExpression) -> TypedExpression {
+    mysql?.contains(.assigns) == true && isRevised ? typing.retyped(text, .text.with(collation: .general)) : text
+  }
+
   /// A text that is compared in this type, without a collation of its own that the comparison must ignore.
   func compared(_ text: TypedExpression, as type: SQLType) -> TypedExpression {
     guard text.type.collation != nil, isRevised else { return text }

@@ -231,7 +231,7 @@ extension TypeResolver {
     case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
     case ("match", _): return try MatchRanks(analyzer: analyzer).call(a)
     case ("rand", 1): return try random(seed: a[0])
-    case ("uuid", 0): return try converted(builtIn("gen_random_uuid"), to: .text)
+    case ("uuid", 0): return try mixed.assignable(converted(builtIn("gen_random_uuid"), to: .text))
     case ("sleep", 1):
       return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))
     case ("_assign", 2):

@@ -117,3 +117,14 @@ SELECT count_default('A') a, is_small('A') b, capital() = 'a' c, @found d, count
 SELECT database_collation a FROM information_schema.routines WHERE routine_schema = database() AND routine_name = 'is_small';
 --> [a text]
 --> utf8mb4_bin
+-- A stored function's result gives way to a column.
+SELECT lower(four) = capital() a, three = concat(wide(), '') b FROM word;
+--> [a int | b int]
+--> 1 | 0
+SELECT count_west('日本', 'a') a;
+--> ERROR 1366 22007: Incorrect string value: '\xE6\x97\xA5\xE6\x9C\xAC' for column ``.``.`x` at row 1
+SET @statement = CONVERT('SELECT ''ä'' AS a' USING latin1);
+--> OK
+EXECUTE IMMEDIATE @statement;
+--> [a text]
+--> ä
