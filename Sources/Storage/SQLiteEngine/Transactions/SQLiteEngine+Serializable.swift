@@ -10,7 +10,7 @@ struct TransactionReads {
   /// A statement, and a digest of what came of it.
   struct Statement {
     let fragment: ShardFragment
-    let session: ShardSession
+    var session: ShardSession
     /// The transaction's own changes in each of its tablets before it.
     let marks: [TabletID: Int]
     var digest = Hasher()
@@ -101,6 +101,8 @@ extension SQLiteEngine {
   ) async throws(EngineFailure) -> UInt64 {
     let marks = Dictionary(fragment.tabletIDs.map { ($0, transaction.visibleMark(of: $0)) }) { first, _ in first }
     var statement = TransactionReads.Statement(fragment: fragment, session: session, marks: marks)
+    // It runs again after its request has ended.
+    statement.session.noteError = nil
     let affected: UInt64
     do throws(EngineFailure) {
       affected = try await perform(fragment, transaction, session).finish { batch in

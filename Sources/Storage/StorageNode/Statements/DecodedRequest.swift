@@ -14,6 +14,8 @@ struct DecodedRequest {
   var transaction: TransactionName
   var session: ShardSession
   var fragments: [ShardFragment]
+  /// The uses of a plan share it: they run one after the other, and each answer empties it.
+  let noted = NotedErrors()
   let shape: RequestShape
   var readAt: Timestamp?
   var savepoints: [UInt32]
@@ -33,6 +35,7 @@ struct DecodedRequest {
     readAt = message.hasReadAt ? Timestamp(wire: message.readAt) : nil
     clock = Timestamp(wire: message.clock)
     preparation = message.hasPrepare ? PrepareMessage(wire: message.prepare) : nil
+    session.noteError = noted.add
   }
 
   mutating func setParameters(of use: SeriesUse) {

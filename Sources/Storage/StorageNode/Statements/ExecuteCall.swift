@@ -53,7 +53,7 @@ final class ExecuteCall {
   let preparation: PrepareMessage?
   var pending = ShardResponse()
   var pendingBytes = 0
-  let noted = NotedErrors()
+  let noted: NotedErrors
   /// Rows were sent, so the request cannot be repeated unnoticed.
   var hasSentRows = false
   /// The result, for the metrics.
@@ -106,7 +106,7 @@ final class ExecuteCall {
     (epoch, sequence) = (decoded.session.settings.epoch, decoded.sequence)
     ticket =
       epoch > 0 && decoded.options.commit ? CommitTicket(epoch: epoch, slot: decoded.slot, sequence: sequence) : nil
-    session.noteError = noted.add
+    noted = decoded.noted
     service.clock.observe(decoded.clock)
   }
 
