@@ -8,6 +8,10 @@ struct DateConversions: AnalyzerPart {
   let analyzer: Analyzer
 
   private static let conversion = "_temporal" + MySQLFunction.revisedSuffix
+  /// These return NULL for an invalid date under any rules, so their note tries a conversion instead.
+  private static let fieldReaders = [
+    "year", "quarter", "month", "day", "dayofmonth", "monthname", "date_format", "_year_month", "_last_day",
+  ].map { $0 + MySQLFunction.revisedSuffix }
 
   /// The rules of a conversion that the statement has not written.
   var implicitRules: DateRules {
@@ -47,7 +51,11 @@ struct DateConversions: AnalyzerPart {
       !text.relations.contains(where: hasExpressionIndex)
     else { return arguments }
     let strict = TypedExpression.integer(Int(given) | DateRules.strict.rawValue)
-    return [.note([.text(function), text] + others + [strict], text.type)] + arguments.dropFirst()
+    var call: [TypedExpression] = [.text(function), text] + others
+    if Self.fieldReaders.contains(function) {
+      call = [.text(Self.conversion), text] + text.type.literals + SQLType.timestamp.literals
+    }
+    return [.note(call + [strict], text.type)] + arguments.dropFirst()
   }
 
   /// Such an index would not match an expression with a note.
@@ -64,7 +72,7 @@ struct DateConversions: AnalyzerPart {
     else { return nil }
     let value = try type.base == .time ? value : withZeroMonth(value)
     var arguments = [value] + value.type.literals + type.literals + [.integer(rules.rawValue)]
-    if given != nil { arguments = noted(arguments, of: Self.conversion) }
+    if given != nil || !value.relations.isEmpty { arguments = noted(arguments, of: Self.conversion) }
     let result = try typing.apply(Self.conversion, arguments, type)
     // A comparison needs the text of an invalid date.
     guard result.isNullLiteral, rules.contains(.cast) else { return result }

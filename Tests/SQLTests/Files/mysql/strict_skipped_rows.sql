@@ -118,6 +118,16 @@ SHOW WARNINGS;
 -- differs: only a warning
 --< [Level text | Code int | Message text]
 --< Warning | 1292 | Incorrect datetime value: 'soon'
+UPDATE visit SET day = NULL WHERE to_days(day) = 1999;
+--> ERROR 1292 22007: Incorrect datetime value: 'soon' for column `compat`.`visit`.`day` at row 2
+-- differs: only a warning
+--< OK
+SHOW WARNINGS;
+--> [Level text | Code int | Message text]
+--> Error | 1292 | Incorrect datetime value: 'soon' for column `compat`.`visit`.`day` at row 2
+-- differs: only a warning
+--< [Level text | Code int | Message text]
+--< Warning | 1292 | Incorrect datetime value: 'soon'
 CALL assign();
 --> ERROR 1292 22007: Truncated incorrect DECIMAL value: 'x'
 -- differs: only a warning
