@@ -14,6 +14,26 @@ import SessionCore
 struct ComputedValueCommands {
   let session: ComputeSession
 
+  /// Checks the condition and the keys of a new index. Those that tablets compute can lose a domain too.
+  func checkExpressions(of draft: IndexDraft, on table: TableDefinition) throws(SQLError) {
+    for case let value? in [draft.options.condition] + draft.parts.map(\.expression) {
+      guard value.isComputed else {
+        try session.state.checkDomains(in: value.expression, table: table.name, columns: table.columns)
+        continue
+      }
+      let planner = session.state.alterationPlanner(session.image)
+      // The partitions would get an expression that names their parent.
+      if table.partitioning != nil,
+        planner.references(of: value.expression, on: table, rows: [table.name])?.namesOwnRow == true
+      {
+        throw SQLError(
+          .featureNotSupported, "an index on the whole row of a partitioned table is not supported",
+          hint: "Pass columns to the function.")
+      }
+      try checkExpression(value.expression, table: table.name, columns: table.columns)
+    }
+  }
+
   /// Refuses a new expression whose routines name a table, or ask for a domain.
   func checkExpression(_ text: String, table: String, columns: [ColumnDefinition]) throws(SQLError) {
     try session.state.checkDomains(in: text, table: table, columns: columns)

@@ -47,6 +47,7 @@ extension DefinitionCommands {
     if draft.isUnique, !session.state.isInBlock, draft.parts.contains(where: { table.type(of: $0).hasSpellings }) {
       return try await createInBlock(statement, text: text, scope)
     }
+    try computedValues.checkExpressions(of: draft, on: table)
     try await checkRows(for: draft, in: table, scope)
     do {
       try await build(draft, on: table, text: text, scope)
@@ -95,17 +96,7 @@ extension DefinitionCommands {
     var draft = try draft(statement, on: table, planner, text: text)
     try planner.numberValues(of: &draft, on: table)
     let values = IndexValue.all(draft.parts, draft.options.condition)
-    for value in values {
-      // The partitions would get an expression that names their parent.
-      if table.partitioning != nil,
-        planner.references(of: value.expression, on: table, rows: [table.name])?.namesOwnRow == true
-      {
-        throw SQLError(
-          .featureNotSupported, "an index on the whole row of a partitioned table is not supported",
-          hint: "Pass columns to the function.")
-      }
-      try computedValues.checkExpression(value.expression, table: table.name, columns: table.columns)
-    }
+    try computedValues.checkExpressions(of: draft, on: table)
     if draft.needsTrialBeforeFill { try await checkRows(for: draft, in: table, scope) }
     try await build(draft, on: table, text: text, scope)
     try await computedValues.fill(values, of: table.id)

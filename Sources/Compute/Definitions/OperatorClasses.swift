@@ -15,7 +15,7 @@ enum OperatorClasses {
     (.inet, "inet_ops"), (cidr, "inet_ops"), (.macaddr, "macaddr_ops"), (.macaddr8, "macaddr8_ops"),
     (.citext, "citext_ops"), (.hstore, "hstore_ops"), (.tsvector, "tsvector_ops"), (.tsquery, "tsquery_ops"),
     (.regconfig, "oid_ops"), (.regclass, "oid_ops"), (.regtype, "oid_ops"), (.bit, "bit_ops"), (.varbit, "varbit_ops"),
-    (.money, "money_ops"), (.ltree, "ltree_ops"),
+    (.money, "money_ops"), (.ltree, "ltree_ops"), (.xid8, "xid8_ops"),
     (.vector, "vector_ops"), (.tid, "tid_ops"), (.mysqlUUID, "uuid_ops"), (.asciiCitext, "citext_ops"),
   ]
 

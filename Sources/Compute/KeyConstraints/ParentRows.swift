@@ -4,7 +4,9 @@ import SQLTypes
 
 /// Finds the deleted row to which a child row referred.
 package struct ParentRows {
-  private static let compatibleTypes = [[SQLType.int2, .int4, .int8].map(\.oid), [SQLType.text, .varchar].map(\.oid)]
+  private static let compatibleTypes = [
+    [SQLType.int2, .int4, .int8, .xid8].map(\.oid), [SQLType.text, .varchar].map(\.oid),
+  ]
 
   private let columns: [Int]
   private let referenced: KeyColumns

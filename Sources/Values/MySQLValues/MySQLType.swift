@@ -50,6 +50,7 @@ package struct MySQLType: Sendable, Hashable {
     case .bool: self.init(.tinyint, length: 1)
     case .int2: self.init(.smallint)
     case .int4: self.init(.int)
+    case .xid8: self.init(.bigint, isUnsigned: true)
     case .int8, .oid: self.init(.bigint, isUnsigned: type == .unsignedBigint)
     case _ where type == .unsignedInteger || type == .wholeNumber:
       self.init(.bigint, isUnsigned: type == .unsignedInteger)

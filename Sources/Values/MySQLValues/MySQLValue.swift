@@ -10,7 +10,7 @@ package struct MySQLValue: Sendable, Hashable {
 
     package init(_ type: SQLType) {
       switch type.base {
-      case .int4, .int8, .int2, .bool, .oid: self = .integer
+      case .int4, .int8, .int2, .bool, .oid, .xid8: self = .integer
       case .text, .varchar, .unknown, .bpchar, .name, .json: self = .text
       case .numeric: self = .decimal
       case .float4, .float8: self = .double

@@ -52,13 +52,13 @@ extension SQLType {
     .bool, .int2, .int4, .int8, .oid, .numeric, .text, .varchar, .bpchar, .bytea, .uuid, .date, .time, .timestamp,
     .timestamptz,
   ]
-  private static let alike: [[SQLType]] = [[.int2, .int4, .int8], [.text, .varchar]]
+  private static let alike: [[SQLType]] = [[.int2, .int4, .int8, .xid8], [.text, .varchar]]
 
   /// Whether `PartitionHash` and `ValueOrder` treat its values as SQL does.
   package var isSplittable: Bool {
     let base = withoutDomain
     return base.isSplittableByOlderNodes || base.isCitext || base.category == .enumeration
-      || base == .mysqlUUID
+      || base == .mysqlUUID || base == .xid8
   }
 
   /// Whether it can be a split key before feature level 20.

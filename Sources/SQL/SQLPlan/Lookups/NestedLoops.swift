@@ -366,7 +366,7 @@ struct NestedLoops {
   {
     let type = rows.columns[column].type
     let exact: [SQLType] = [
-      .int2, .int4, .int8, .numeric, .text, .varchar, .uuid, .mysqlUUID, .date, .timestamp, .timestamptz,
+      .int2, .int4, .int8, .xid8, .numeric, .text, .varchar, .uuid, .mysqlUUID, .date, .timestamp, .timestamptz,
     ]
     guard exact.contains(where: { $0.oid == type.oid }), type != .unsignedBigint, test.type.comparesLike(type),
       let array = type.base.arrayType

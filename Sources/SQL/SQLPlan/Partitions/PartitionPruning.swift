@@ -34,7 +34,7 @@ package struct PartitionPruning: Sendable {
 
     init?(_ type: SQLType) {
       switch type.oid {
-      case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid: self = .integer
+      case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.xid8.oid: self = .integer
       case SQLType.text.oid, SQLType.varchar.oid: self = .text
       case SQLType.uuid.oid: self = .uuid
       case SQLType.mysqlUUID.oid: self = .bytes

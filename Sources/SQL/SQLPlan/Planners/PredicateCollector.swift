@@ -400,7 +400,9 @@ struct PruningBuilder {
   private func isComparable(_ type: SQLType, _ column: SQLType) -> Bool {
     if type.isFolded, type.folding != column.folding { return false }
     if type.oid == column.oid { return true }
-    let integers: Set<UInt32> = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.oid.oid]
+    let integers: Set<UInt32> = [
+      SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.oid.oid, SQLType.xid8.oid,
+    ]
     let texts: Set<UInt32> = [SQLType.text.oid, SQLType.varchar.oid, SQLType.bpchar.oid, SQLType.name.oid]
     let floats: Set<UInt32> = [SQLType.float4.oid, SQLType.float8.oid]
     return [integers, texts, floats].contains { $0.contains(type.oid) && $0.contains(column.oid) }

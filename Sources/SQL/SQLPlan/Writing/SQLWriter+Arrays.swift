@@ -93,7 +93,7 @@ extension SQLWriter {
 
   /// A long list of constants as one array, so that the SQL does not grow with it.
   func constantArray(_ items: [TypedExpression], _ type: SQLType) -> TypedExpression? {
-    let types: [SQLType] = [.int2, .int4, .int8, .text, .varchar, .numeric, .uuid, .mysqlUUID]
+    let types: [SQLType] = [.int2, .int4, .int8, .xid8, .text, .varchar, .numeric, .uuid, .mysqlUUID]
     guard items.count > Self.longList, !inlinesConstants, types.contains(where: { $0.oid == type.oid }),
       let arrayType = type.base.arrayType
     else { return nil }

@@ -52,7 +52,7 @@ package enum IndexKeys {
   }
 
   private static let exactTypes: Set<UInt32> = Set(
-    [SQLType.int2, .int4, .int8, .oid, .text, .varchar, .name, .uuid, .date].map(\.oid))
+    [SQLType.int2, .int4, .int8, .oid, .xid8, .text, .varchar, .name, .uuid, .date].map(\.oid))
 
   /// 1.50 and 1.5 are equal.
   fileprivate static func withoutTrailingZeros(_ number: some BidirectionalCollection<UInt8>) -> [UInt8] {

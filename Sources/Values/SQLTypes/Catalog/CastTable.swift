@@ -164,7 +164,11 @@ enum CastTable {
     jsonb float4 explicit pg_jsonb_to_float4
     jsonb float8 explicit pg_jsonb_to_float8
     xid8 int8 implicit $1
+    xid8 int4 assignment pg_to_int4
+    xid8 numeric assignment pg_int_to_numeric
+    xid8 float8 assignment pg_to_float8
     int8 xid8 assignment pg_in(5069, CAST($1 AS TEXT), -1)
+    int2 xid8 assignment pg_in(5069, CAST($1 AS TEXT), -1)
     int4 xid8 assignment pg_in(5069, CAST($1 AS TEXT), -1)
     uuid mysql_uuid implicit pg_in(9950, pg_out(2950, $1, -1), -1)
     mysql_uuid uuid implicit pg_in(2950, pg_out(9950, $1, -1), -1)

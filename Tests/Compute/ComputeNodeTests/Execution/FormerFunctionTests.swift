@@ -48,6 +48,10 @@ import Testing
       "create table c (x xid8 references t)", "insert into c select x from t",
     ] { try await cluster.run(statement) }
     #expect(try await cluster.query("select f(x), g(x) from t where x = any ('{7}'::xid8[])") == [["7", "7"]])
+    #expect(
+      try await cluster.query("select coalesce(x, 0), x::int, x::numeric, x::float8 from c") == [["7", "7", "7", "7"]])
+    let sum = "select mysql.expression(x + y, '') from (select '9007199254740994'::xid8 x, 1::int2::xid8 y) s"
+    #expect(try await cluster.query(sum) == [["9007199254740995"]])
     try await cluster.run("drop function f(xid8)")
     #expect(cluster.metadata.image.functions(named: "f").isEmpty)
   }

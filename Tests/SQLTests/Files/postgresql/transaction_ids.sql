@@ -74,3 +74,9 @@ UPDATE blog SET n = n WHERE id = 1 AND xmin <> '0' RETURNING n, xmin <> '0';
 --> [n int4 | ?column? bool]
 --> 2 | t
 --> UPDATE 1
+CREATE TABLE batch (writer xid8 PRIMARY KEY);
+--> CREATE TABLE
+INSERT INTO batch VALUES ('8'), ('9'), ('10');
+--> INSERT 0 3
+DELETE FROM batch WHERE writer = ANY ('{010,10}');
+--> DELETE 2

@@ -16,6 +16,11 @@ struct TransactionIDs: AnalyzerPart {
     typing.functionLevel < FeatureLevel.transactionIDs ? type.withoutXid8 : type
   }
 
+  /// The types from which to choose a common one. Beside an integer, `xid8` is the bigint that it used to be.
+  func branchTypes(_ types: [SQLType]) -> [SQLType] {
+    types.contains(.xid8) && (types.contains(.int4) || types.contains(.int2)) ? types.map(\.withoutXid8) : types
+  }
+
   /// The types by which to choose a routine. If none takes a bigint, the value may come from an older column of `xid8`.
   func argumentTypes(_ types: [SQLType], for routines: [TypeResolver.Candidate]) -> [SQLType] {
     let newer = types.map { type in

@@ -293,7 +293,7 @@ struct TypeResolver: AnalyzerPart {
     _ expressions: [TypedExpression], context: String, at location: SourceLocation
   ) throws(SQLError) -> SQLType {
     if mysql != nil { return try mysqlCommonType(expressions) }
-    let types = expressions.map(\.type)
+    let types = transactionIDs.branchTypes(expressions.map(\.type))
     guard let first = types.first else { return .text }
     let collation = try collations(of: expressions).first
     if types.contains(.unsignedBigint), types.allSatisfy({ [.int2, .int4, .int8, .unknown].contains($0.base) }) {

@@ -2,7 +2,7 @@ import EventLoop
 import SQLTypes
 import Testing
 
-@Suite(.stopsClusters) @LoopActor struct ApproximationTests {
+@Suite(.stopsClusters) @LoopActor struct DifferenceWarningTests {
   /// Runs each statement, and expects one warning with these words, or none.
   private func expect(_ cases: KeyValuePairs<String, String?>) async throws {
     let cluster = try await SQLCluster()
