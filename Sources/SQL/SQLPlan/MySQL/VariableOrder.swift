@@ -20,8 +20,10 @@ struct VariableOrder: AnalyzerPart {
       analyzer.variableUses.settled.formUnion(
         query.variables(of: "_assign").subtracting(uses.reassigned).subtracting(analyzer.changing.variables))
     }
+    // Without the fence, outer conditions and join keys would remove rows before they are numbered.
+    let assigns = uses.assigns && query.assignsInRows
     return analyzer.rangeTable.add(
-      query, name: name, isLateral: isLateral, isMaterialized: uses.assigns && query.assignsInRows)
+      assigns ? query.fenced : query, name: name, isLateral: isLateral, isMaterialized: assigns)
   }
 
   /// Whether variables make a subquery in the select list or in SET run for each outer row.

@@ -68,7 +68,7 @@ SELECT @n := v AS a, count(*) AS b FROM item GROUP BY @n;
 --> 10 | 2
 --> 30 | 1
 -- differs: a row's group would depend on the groups before it, so it is refused
---< ERROR 1235 42000: GROUP BY cannot read "@n" while the select list assigns it. Assign it in a subquery, and group by that column.
+--< ERROR 1235 42000: GROUP BY cannot read "@n" while the select list assigns it. Assign it in a subquery, and group by that column
 
 -- A subquery in FROM has assigned for all its rows before the outer query reads the variable.
 SET @n = -1;
@@ -137,7 +137,7 @@ SET @n = 0;
 SELECT id FROM item WHERE id = (SELECT @n := @n + 1 FROM other LIMIT 1);
 --> [id]
 -- differs: the rows depend on how often the plan computes the key, so it is refused
---< ERROR 1235 42000: a subquery that reads and assigns "@n" cannot give the value that WHERE searches for
+--< ERROR 1235 42000: a subquery that reads and assigns "@n" cannot give the value that WHERE searches for. Run the subquery first, with SET
 -- A constant condition assigns once.
 SELECT id, @n := @n + 1 a FROM item WHERE (@n := 0) = 0;
 --> [id int | a int]
@@ -198,3 +198,17 @@ SELECT id, @n := v AS a, @n * 2 AS b FROM item ORDER BY b, id LIMIT 3 FOR UPDATE
 --> 2 | 10 | 20
 --> 3 | 10 | 20
 --> 4 | 20 | 40
+
+-- A subquery numbers all its rows, whichever of them the outer query wants.
+CREATE TABLE score (id int PRIMARY KEY, v int);
+--> OK
+INSERT INTO score VALUES (1, 30), (2, 10), (3, 20);
+--> OK, 3 affected
+SET @n = 0;
+--> OK
+SELECT concat(n) AS n FROM (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) ranked WHERE id = 1;
+--> [n text]
+--> 3
+SELECT concat(n) AS n FROM score JOIN (SELECT id, @n := @n + 1 AS n FROM score, (SELECT @n := 0) init ORDER BY v) ranked USING (id) WHERE v = 20;
+--> [n text]
+--> 2
