@@ -100,9 +100,11 @@ struct CharacterSets: AnalyzerPart {
       return own == 1 && literals.isInConnectionCharacterSet(value) ? connectionWidth : own
     }
     // In a program, USER() and system variables are parameters.
-    let isFromServer = value.contains { $0.type.isUUID || $0.type.collation?.width == 3 }
+    let isFromServer = value.contains { $0.type.collation?.width == 3 }
     if isFromServer { return 3 }
-    if value.type.hasLatin1Bytes || value.type == .latin1Literal { return 2 }
+    // MariaDB prints a UUID in latin1.
+    let hasUUID = value.contains { $0.type.isUUID }
+    if hasUUID || value.type.hasLatin1Bytes || value.type == .latin1Literal { return 2 }
     guard literals.isCoercible(value.unwrapped) else { return 0 }
     let isJSON = value.contains { if case .call(let call) = $0 { call.givesJSONText } else { false } }
     if isJSON { return 4 }
