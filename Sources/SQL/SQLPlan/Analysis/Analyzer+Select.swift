@@ -53,6 +53,7 @@ extension Analyzer {
       having = try GroupKeys(analyzer: self).rollupCondition(having, keys: groupBy, scope)
     }
     if !scope.aggregates.isEmpty { hasAggregates = true }
+    let writtenHaving = having
     // In MySQL's dialect HAVING alone makes no group.
     if mysql != nil, core.groupBy.isEmpty, !hasAggregates, let filter = having {
       (condition, having) = (typing.conjunction((condition?.conjuncts ?? []) + [filter]), nil)
@@ -91,7 +92,7 @@ extension Analyzer {
     if orderBy.isEmpty { query.orderBy = try implicitOrder(of: select, statement, scope) }
     CheckedRows(analyzer: self).place(in: &query, &select, sets: &sets, isLimited: statement.limit != nil)
     query = try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
-    return try VariableOrder(analyzer: self).sorted(query, written: select)
+    return try VariableOrder(analyzer: self).sorted(query, written: select, having: writtenHaving)
   }
 
   /// The order that MySQL's MATCH or GROUP BY gives to a query without ORDER BY.

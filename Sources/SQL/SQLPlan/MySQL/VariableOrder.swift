@@ -93,8 +93,8 @@ struct VariableOrder: AnalyzerPart {
   /// If a sort key shares a variable with the select list, MySQL computes whole rows before it sorts them.
   ///
   /// - Parameter written: the SELECT before ROLLUP is expanded.
-  func sorted(_ query: Query, written: Select) throws(SQLError) -> Query {
-    guard analyzer.variableUses.assigns, case .select(let select) = query.body else { return query }
+  func sorted(_ query: Query, written: Select, having: TypedExpression?) throws(SQLError) -> Query {
+    guard analyzer.variableUses.assigns, case .select(var select) = query.body else { return query }
     try check(groups: written.groupBy, beside: written.targets)
     let sharesVariable = query.orderBy.map(\.expression).filter { !select.groupBy.contains($0) }.contains { key in
       let assigned = select.targets.contains(key) ? key.variablesAssignedByRow : []
@@ -104,18 +104,75 @@ struct VariableOrder: AnalyzerPart {
             && assigned.isDisjoint(with: target.readVariables))
       }
     }
-    return sharesVariable && !select.from.isEmpty ? sortingComputedRows(of: query, select) : query
+    guard !select.from.isEmpty else { return query }
+    let test = sharesVariable ? having.flatMap { remove(having: $0, from: &select) } : nil
+    startWithInitialValues(&select)
+    return sharesVariable ? sortingComputedRows(of: query, select, having: test) : query.with(select)
   }
 
-  private func sortingComputedRows(of query: Query, _ select: Select) -> Query {
+  /// MySQL runs `(SELECT @n := 0)` in FROM before a neighbour that counts with `@n`.
+  private func startWithInitialValues(_ select: inout Select) {
+    let all = select.from.flatMap(\.relations)
+    let counters = all.compactMap { analyzer.query(ofRelation: $0) }.filter(\.assignsInRows)
+    let read = Set(counters.flatMap { $0.variables(of: "_variable") })
+    let first = all.filter { id in
+      guard let query = analyzer.query(ofRelation: id), !analyzer.rangeTable[id].isLateral else { return false }
+      return !query.assignsInRows && !query.variables(of: "_assign").isDisjoint(with: read)
+    }
+    guard !first.isEmpty, select.from.filterable.isSuperset(of: first),
+      !select.from.contains(where: \.hasRightOrFullJoin),
+      let (inner, left) = select.joinConditions
+    else { return }
+    select.from = [FromNode(joining: first + all.filter { !first.contains($0) }, left: left)]
+    (select.condition, select.isOrdered) = (.all(inner), true)
+  }
+
+  /// Takes HAVING out if it is to test the computed rows. Without groups, it has become the end of WHERE.
+  private func remove(having: TypedExpression, from select: inout Select) -> TypedExpression? {
+    guard !select.hasWindows, !having.hasSubquery else { return nil }
+    if select.isGrouped {
+      guard select.having == having, having.usesVariable else { return nil }
+      select.having = nil
+    } else if select.condition == having {
+      select.condition = nil
+    } else {
+      guard let tests = select.condition?.conjuncts, Array(tests.suffix(having.conjuncts.count)) == having.conjuncts
+      else { return nil }
+      select.condition = .all(Array(tests.dropLast(having.conjuncts.count)))
+    }
+    return having
+  }
+
+  private func sortingComputedRows(of query: Query, _ select: Select, having: TypedExpression?) -> Query {
     // Keys that are not in the select list are computed before it.
     let hidden = query.orderBy.map(\.expression).filter { !select.targets.contains($0) }
     let values = hidden + select.targets
     var rows = select
     (rows.targets, rows.distinct) = (hidden.map(\.withOwnSites) + select.targets, .no)
-    let relation = analyzer.rangeTable.add(Query(rows), name: "")
+    func place(_ part: TypedExpression) -> Int? {
+      rows.targets.firstIndex { $0 == part && $0.volatileSites == part.volatileSites }
+    }
+    // HAVING reads an alias from its column. Its other parts get columns of their own.
+    let sites = Set(select.targets.flatMap(\.volatileSites))
+    func addColumns(_ part: TypedExpression) -> TypedExpression {
+      guard place(part) == nil, part.planParameter == nil else { return part }
+      let isAggregate = if case .aggregate = part { true } else { false }
+      guard isAggregate || sites.isDisjoint(with: part.volatileSites) else { return part.mapChildren(addColumns) }
+      rows.targets.append(part)
+      return part
+    }
+    _ = having.map(addColumns)
+    var computed = Query(rows)
+    // A hidden column for unrounded digits would read its variables before the row assigns them.
+    computed.isTemptable = true
+    let relation = analyzer.rangeTable.add(having == nil ? computed : computed.fenced, name: "")
+    func overColumns(_ part: TypedExpression) -> TypedExpression {
+      guard part.planParameter == nil else { return part }
+      return place(part).map { .column(relation: relation, index: $0, part.type) } ?? part.mapChildren(overColumns)
+    }
     let columns = values.enumerated().map { TypedExpression.column(relation: relation, index: $0, $1.type) }
     var outer = Select(distinct: select.distinct, targets: Array(columns[hidden.count...]), from: [.relation(relation)])
+    outer.condition = having.map(overColumns)
     if case .on = outer.distinct { outer.distinct = .on(outer.targets) }
     var result = query.with(outer)
     result.orderBy = query.orderBy.map { key in

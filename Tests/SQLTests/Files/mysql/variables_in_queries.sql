@@ -212,3 +212,26 @@ SELECT concat(n) AS n FROM (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) 
 SELECT concat(n) AS n FROM score JOIN (SELECT id, @n := @n + 1 AS n FROM score, (SELECT @n := 0) init ORDER BY v) ranked USING (id) WHERE v = 20;
 --> [n text]
 --> 2
+
+-- The initial value is set first, wherever it stands in FROM.
+SELECT concat(n) AS n FROM (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) ranked, (SELECT @n := 0) init ORDER BY id;
+--> [n text]
+--> 3
+--> 1
+--> 2
+SELECT concat(n) AS n FROM (SELECT @n := 0) init, (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) ranked WHERE id = 3;
+--> [n text]
+--> 2
+
+-- If rows are computed before the sort, HAVING tests the computed rows.
+SELECT id, @n := v AS a, @n + 1 AS z FROM score HAVING z > 11 ORDER BY z;
+--> [id int | a int | z int]
+--> 3 | 20 | 21
+--> 1 | 30 | 31
+SET @n = 0.5;
+--> OK
+CREATE TABLE third SELECT id, @n := v / 3 AS a, @n * 2 AS b FROM score ORDER BY b;
+--> OK, 3 affected
+SELECT id FROM third WHERE b = 20;
+--> [id int]
+--> 1
