@@ -94,7 +94,15 @@ extension MySQLDefinitionCommands {
   private func addColumns(of query: SelectStatement, to columns: inout [MySQLDefinition.Column]) async throws(SQLError)
     -> [ResultColumn]
   {
-    let selected = try await backend.plan(.select(query)).command.columns ?? []
+    var selected = try await backend.plan(.select(query)).command.columns ?? []
+    // `@n := v / 3` has all digits, but its column gets the scale of `v / 3`.
+    if selected.contains(where: { $0.type == .numeric }), let plain = query.withoutAssignments {
+      let values = try await backend.plan(.select(plain)).command.columns ?? []
+      for (index, value) in zip(selected.indices, values)
+      where selected[index].type == .numeric && value.type.numericPrecision != nil {
+        selected[index].type = value.type
+      }
+    }
     var fromQuery: [MySQLDefinition.Column] = []
     for (result, source) in zip(selected, try session.state.planner().selectedResults(of: query)) {
       let declared = columns.firstIndex { $0.name.lowercased() == result.name.lowercased() }
@@ -338,5 +346,20 @@ extension TypeName {
       ?? [type.characterLength, type.fractionalSecondDigits, type == .unsignedBigint ? Int(type.modifier) : nil]
       .compactMap { $0 }
     self.init(name: ["pg_catalog", type.entry?.name ?? ""], modifiers: modifiers.map(Expression.integer))
+  }
+}
+
+extension SelectStatement {
+  /// With `value` for each result `@n := value`; nil if it has none.
+  fileprivate var withoutAssignments: SelectStatement? {
+    guard case .select(var core) = body else { return nil }
+    for (index, target) in core.targets.enumerated() {
+      guard case .function(let call) = target.expression, call.name == ["_assign"] || call.name == ["_reassign"]
+      else { continue }
+      core.targets[index].expression = call.arguments[1]
+    }
+    var plain = self
+    plain.body = .select(core)
+    return plain == self ? nil : plain
   }
 }

@@ -235,3 +235,6 @@ CREATE TABLE third SELECT id, @n := v / 3 AS a, @n * 2 AS b FROM score ORDER BY 
 SELECT id FROM third WHERE b = 20;
 --> [id int]
 --> 1
+SELECT concat(a) AS a FROM third WHERE id = 2;
+--> [a text]
+--> 3.3333
