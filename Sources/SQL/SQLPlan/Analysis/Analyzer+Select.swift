@@ -47,7 +47,7 @@ extension Analyzer {
     // GROUP BY () creates one group, like an aggregate or HAVING alone.
     if groupBy.isEmpty, !core.groupBy.isEmpty, having == nil { having = .constant(.boolean(true), .bool) }
     expressions.transactionIDs.note(order: orderBy, sets: sets, from: from, where: condition)
-    try checkGroupingKeys(groupBy, at: core.groupBy.first.map { location($0) } ?? -1)
+    try GroupKeys(analyzer: self).check(groupBy, at: core.groupBy.first.map { location($0) } ?? -1)
     if mysql != nil, sets.count > 1 {
       targets = targets.map { typing.roundingKeys(groupBy, in: $0) }
       having = try GroupKeys(analyzer: self).rollupCondition(having, keys: groupBy, scope)
@@ -125,15 +125,6 @@ extension Analyzer {
     // Two keys with one name leave the choice to the select list.
     return grouped.filter { key in grouped.count { isSameName($0.name, key.name) } == 1 }
       + scope.outputs.filter { if case .column = $0.expression { false } else { true } } + scope.outputs
-  }
-
-  private func checkGroupingKeys(_ keys: [TypedExpression], at location: SourceLocation) throws(SQLError) {
-    if keys.contains(where: { $0.contains(intoQueries: false) { if case .aggregate = $0 { true } else { false } } }) {
-      throw failure(.groupingError, "aggregate functions are not allowed in GROUP BY", at: location)
-    }
-    if keys.contains(where: { !$0.windows.isEmpty }) {
-      throw failure(.windowingError, "window functions are not allowed in GROUP BY", at: location)
-    }
   }
 
   private func afterPasses(

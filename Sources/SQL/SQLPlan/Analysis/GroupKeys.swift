@@ -6,6 +6,16 @@ import SQLTypes
 struct GroupKeys: AnalyzerPart {
   let analyzer: Analyzer
 
+  /// Refuses aggregates and window functions.
+  func check(_ keys: [TypedExpression], at location: SourceLocation) throws(SQLError) {
+    if keys.contains(where: { $0.contains(intoQueries: false) { if case .aggregate = $0 { true } else { false } } }) {
+      throw failure(.groupingError, "aggregate functions are not allowed in GROUP BY", at: location)
+    }
+    if keys.contains(where: { !$0.windows.isEmpty }) {
+      throw failure(.windowingError, "window functions are not allowed in GROUP BY", at: location)
+    }
+  }
+
   /// HAVING for MySQL's WITH ROLLUP, which gives no total if there are no rows.
   func rollupCondition(_ having: TypedExpression?, keys: [TypedExpression], _ scope: Scope) throws(SQLError)
     -> TypedExpression?

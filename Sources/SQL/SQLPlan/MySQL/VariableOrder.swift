@@ -111,7 +111,8 @@ struct VariableOrder: AnalyzerPart {
   }
 
   /// MySQL runs `(SELECT @n := 0)` in FROM before a neighbour that counts with `@n`.
-  private func startWithInitialValues(_ select: inout Select) {
+  func startWithInitialValues(_ select: inout Select) {
+    guard analyzer.variableUses.assigns else { return }
     let all = select.from.flatMap(\.relations)
     let counters = all.compactMap { analyzer.query(ofRelation: $0) }.filter(\.assignsInRows)
     let read = Set(counters.flatMap { $0.variables(of: "_variable") })

@@ -53,7 +53,9 @@ extension RowwisePlanner {
         LockPlanner(analyzer: analyzer).rowLock(
           id, other, strength, tabletColumn: first, keyColumns: keys.indices.map { first + 1 + $0 }))
     }
-    var query = Query(Select(targets: targets, from: from, condition: condition))
+    var select = Select(targets: targets, from: from, condition: condition)
+    VariableOrder(analyzer: analyzer).startWithInitialValues(&select)
+    var query = Query(select)
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
     if from != [.relation(target.relation)], !target.isView, !keepsSourceOrder {
       let (tablet, key) = (identity.prefix(image.isDivided(table) ? 1 : 0), identity.dropFirst())

@@ -238,3 +238,12 @@ SELECT id FROM third WHERE b = 20;
 SELECT concat(a) AS a FROM third WHERE id = 2;
 --> [a text]
 --> 3.3333
+
+-- Writes also set the initial value first.
+SET @n = 50;
+UPDATE score, (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) ranked, (SELECT @n := 0) init SET v = n WHERE score.id = ranked.id;
+SELECT * FROM score;
+UPDATE (SELECT @n := 10) init, score JOIN (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) ranked USING (id) SET v = n;
+SELECT * FROM score;
+DELETE score FROM score, (SELECT id, @n := @n + 1 AS n FROM item ORDER BY id) ranked, (SELECT @n := 0) init WHERE score.id = ranked.id AND n = 2;
+SELECT * FROM score;
