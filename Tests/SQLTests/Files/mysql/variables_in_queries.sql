@@ -241,9 +241,24 @@ SELECT concat(a) AS a FROM third WHERE id = 2;
 
 -- Writes also set the initial value first.
 SET @n = 50;
+--> OK
 UPDATE score, (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) ranked, (SELECT @n := 0) init SET v = n WHERE score.id = ranked.id;
+--> OK, 3 affected
 SELECT * FROM score;
+--> [id int | v int]
+--> 1 | 3
+--> 2 | 1
+--> 3 | 2
 UPDATE (SELECT @n := 10) init, score JOIN (SELECT id, @n := @n + 1 AS n FROM score ORDER BY v) ranked USING (id) SET v = n;
+--> OK, 3 affected
 SELECT * FROM score;
+--> [id int | v int]
+--> 1 | 13
+--> 2 | 11
+--> 3 | 12
 DELETE score FROM score, (SELECT id, @n := @n + 1 AS n FROM item ORDER BY id) ranked, (SELECT @n := 0) init WHERE score.id = ranked.id AND n = 2;
+--> OK, 1 affected
 SELECT * FROM score;
+--> [id int | v int]
+--> 1 | 13
+--> 3 | 12
