@@ -137,6 +137,8 @@ def mysql_entries(text: str) -> Iterator[tuple[Subject, str]]:
     # Counters change with the rows, so they are no part of a schema.
     text = re.sub(r"^(\) ENGINE=\w+) AUTO_INCREMENT=\d+", r"\1", text, flags=re.MULTILINE)
     text = re.sub(r"^DO SETVAL\(.*", "", text, flags=re.MULTILINE)
+    # These appear around an unchanged program once its database has another collation. pg_dumpall shows the program's own.
+    text = re.sub(r"^ALTER DATABASE .* CHARACTER SET \w+ COLLATE \w+ ;+$", "", text, flags=re.MULTILINE)
     schema = table = pending = ""
     for part in MYSQL_START.split(text)[1:]:
         heading = MYSQL_HEADING.search(part)
