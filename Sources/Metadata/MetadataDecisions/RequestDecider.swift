@@ -135,6 +135,7 @@ struct RequestDecider {
     case .type(let command): try TypeDecider(decision).decide(command)
     case .schemaChange(let command): try SchemaChangeDecider(decision).decide(command)
     case .shard(let command): try ClusterDecider(decision).decide(command)
+    case .mysqlShard(let command): try MySQLShardDecider(decision).decide(command)
     case .node(let command): try ClusterDecider(decision).decide(command)
     case .stream(let command): try StreamDecider(decision).decide(command)
     }

@@ -61,6 +61,7 @@ extension Command {
     case .type(let command): command.wireKind
     case .schemaChange(let command): command.wireKind
     case .shard(let command): command.wireKind
+    case .mysqlShard(let command): command.wireKind
     case .node(let command): command.wireKind
     case .createSchema(let name, let owner, let database):
       .createSchema(

@@ -185,6 +185,15 @@ extension Event {
         .shard(.classSet(ShardID(rawValue: event.shardID), namedClass(event.shardClass)))
       case .shardFullsyncSet(let event):
         .shard(.fullsyncSet(ShardID(rawValue: event.shardID), Fullsync(wire: event.fullsync)))
+      case .shardServersDeclared(let event):
+        .shard(.serversDeclared(ShardID(rawValue: event.shardID), namedServers(event.servers)))
+      case .primaryElectionBegun(let event):
+        .shard(
+          .electionBegun(
+            ShardID(rawValue: event.shardID), term: event.term, successor: namedNode(event.successorNodeID),
+            reason: event.reason))
+      case .primaryChosen(let event):
+        .shard(.primaryChosen(ShardID(rawValue: event.shardID), term: event.term, NodeID(rawValue: event.nodeID)))
 
       case .slotSet(let slot): .stream(.slotSet(ReplicationSlot(wire: slot)))
       case .slotAdvanced(let event):
@@ -406,6 +415,16 @@ extension Command {
         .shard(.setClass(ShardID(rawValue: command.shardID), namedClass(command.shardClass)))
       case .setShardFullsync(let command):
         .shard(.setFullsync(ShardID(rawValue: command.shardID), Fullsync(wire: command.fullsync)))
+      case .declareShardServers(let command):
+        .mysqlShard(.declare(ShardID(rawValue: command.shardID), servers: namedServers(command.servers)))
+      case .beginPrimaryElection(let command):
+        .mysqlShard(
+          .beginElection(
+            ShardID(rawValue: command.shardID), term: command.term, successor: namedNode(command.successorNodeID),
+            reason: command.reason))
+      case .choosePrimary(let command):
+        .mysqlShard(
+          .choosePrimary(ShardID(rawValue: command.shardID), term: command.term, NodeID(rawValue: command.nodeID)))
 
       case .createSlot(let slot): .stream(.createSlot(ReplicationSlot(wire: slot)))
       case .holdSlot(let claim):

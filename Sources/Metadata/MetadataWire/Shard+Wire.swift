@@ -20,6 +20,15 @@ extension ShardEvent {
         })
     case .fullsyncSet(let id, let fullsync):
       .shardFullsyncSet(.with { ($0.shardID, $0.fullsync) = (id.rawValue, fullsync.wire) })
+    case .serversDeclared(let id, let servers):
+      .shardServersDeclared(.with { ($0.shardID, $0.servers) = (id.rawValue, wireServers(servers)) })
+    case .electionBegun(let id, let term, let successor, let reason):
+      .primaryElectionBegun(
+        .with {
+          ($0.shardID, $0.term, $0.successorNodeID, $0.reason) = (id.rawValue, term, successor?.rawValue ?? 0, reason)
+        })
+    case .primaryChosen(let id, let term, let node):
+      .primaryChosen(.with { ($0.shardID, $0.term, $0.nodeID) = (id.rawValue, term, node.rawValue) })
     }
   }
 

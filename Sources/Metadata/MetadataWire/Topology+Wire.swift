@@ -54,6 +54,7 @@ extension ShardDefinition {
       $0.draining = isDraining
       $0.shardClass = wireClass(shardClass)
       if fullsync != Fullsync() { $0.fullsync = fullsync.wire }
+      if let mysql { $0.mysql = mysql.wire }
     }
   }
 
@@ -63,6 +64,7 @@ extension ShardDefinition {
       id: ShardID(rawValue: wire.id), name: wire.name, replicas: wire.replicas.map(NodeID.init),
       isDraining: wire.draining, shardClass: namedClass(wire.shardClass))
     if wire.hasFullsync { fullsync = Fullsync(wire: wire.fullsync) }
+    if wire.hasMysql { mysql = MySQLReplication(wire: wire.mysql) }
   }
 }
 

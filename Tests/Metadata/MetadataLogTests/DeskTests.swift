@@ -222,18 +222,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(28), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(29), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(29)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(30)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 28, not 29",
+            .featureNotSupported, "the leader understands feature level 29, not 30",
             hint: "Run a newer version of kunlog.")))
   }
 

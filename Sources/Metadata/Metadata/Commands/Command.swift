@@ -86,6 +86,8 @@ package indirect enum Command: Sendable, Hashable {
   case node(NodeCommand)
   /// Since feature level 16.
   case stream(StreamCommand)
+  /// Since feature level 29.
+  case mysqlShard(MySQLShardCommand)
 }
 
 extension Command {
@@ -124,6 +126,8 @@ extension Command {
     case .createIndex(let draft) where !draft.isPlain: (FeatureLevel.indexOptions, "indexes with such options")
     case .setTableOptions: (FeatureLevel.shardClasses, "changes of a table's options")
     case .alterTable, .alterObject: (FeatureLevel.alterations, "changes of definitions")
+    case .mysqlShard: (FeatureLevel.mysqlShards, "MySQL shards")
+    case .setSetting(ShardClass.defaultSettingName, .some): (FeatureLevel.mysqlShards, "default shard classes")
     case .shard(.setFullsync): (FeatureLevel.fullsync, "fullsync levels")
     case .shard(.setClass): (FeatureLevel.shardClasses, "shard classes")
     case .shard: (FeatureLevel.coordination, "draining and removing shards and their replicas")

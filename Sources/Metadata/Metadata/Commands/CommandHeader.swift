@@ -63,6 +63,7 @@ extension Command {
     case .type(let command): command.header
     case .schemaChange(let command): command.header
     case .shard(let command): command.header
+    case .mysqlShard(let command): command.header
     case .node(let command): command.header
     case .stream(let command): command.header
     }

@@ -24,6 +24,9 @@ package enum EventKind: String, Sendable, Hashable, CaseIterable {
   case shardRemoved = "ShardRemoved"
   case shardClassSet = "ShardClassSet"
   case shardFullsyncSet = "ShardFullsyncSet"
+  case shardServersDeclared = "ShardServersDeclared"
+  case primaryElectionBegun = "PrimaryElectionBegun"
+  case primaryChosen = "PrimaryChosen"
   case databaseCreated = "DatabaseCreated"
   case schemaCreated = "SchemaCreated"
   case schemaDropped = "SchemaDropped"
@@ -224,6 +227,9 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case requestGlobalIndex = "RequestGlobalIndex"
   case advanceGlobalIndex = "AdvanceGlobalIndex"
   case changeMirror = "ChangeMirror"
+  case declareShardServers = "DeclareShardServers"
+  case beginPrimaryElection = "BeginPrimaryElection"
+  case choosePrimary = "ChoosePrimary"
   /// For a setting that controls access.
   case setAccessSetting = "SetSetting access.*"
 }

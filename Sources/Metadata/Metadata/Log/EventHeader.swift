@@ -26,7 +26,7 @@ extension Event {
     case .nodeRegistered: EventHeader(.nodeRegistered, since: 1)
     case .nodeAddressChanged: EventHeader(.nodeAddressChanged, since: 1)
     case .nodeRemoved: EventHeader(.nodeRemoved, since: 1)
-    case .shardCreated: EventHeader(.shardCreated, since: 1)
+    case .shardCreated(let shard): EventHeader(.shardCreated, since: shard.mysql == nil ? 1 : FeatureLevel.mysqlShards)
     case .replicaAdded: EventHeader(.replicaAdded, since: 1)
     case .replicaRemoved: EventHeader(.replicaRemoved, since: 1)
     case .databaseCreated: EventHeader(.databaseCreated, since: 1)

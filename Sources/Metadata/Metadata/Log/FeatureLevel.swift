@@ -3,7 +3,7 @@ import SQLTypes
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 28
+  package static let newest: UInt32 = 29
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -182,6 +182,8 @@ package enum FeatureLevel {
   package static let characterSets: UInt32 = 28
   /// MySQL's new views list the columns of USING and NATURAL in MySQL's order.
   package static let joinColumnOrder: UInt32 = 21
+  /// Shards of MySQL servers (`MySQLReplication`), and a default class for new tables.
+  package static let mysqlShards: UInt32 = 29
 }
 
 extension Image {

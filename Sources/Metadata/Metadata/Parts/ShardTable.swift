@@ -9,7 +9,10 @@ struct ShardTable: ImagePart {
     if shards[id]?.replicas.contains(node) == false { shards[id]?.replicas.append(node) }
   }
 
-  mutating func removeReplica(_ node: NodeID, from id: ShardID) { shards[id]?.replicas.removeAll { $0 == node } }
+  mutating func removeReplica(_ node: NodeID, from id: ShardID) {
+    shards[id]?.replicas.removeAll { $0 == node }
+    shards[id]?.mysql?.remove(node)
+  }
 
   mutating func apply(_ event: ShardEvent) {
     switch event {
@@ -17,6 +20,10 @@ struct ShardTable: ImagePart {
     case .drainCancelled(let id): shards[id]?.isDraining = false
     case .classSet(let id, let name): shards[id]?.shardClass = name
     case .fullsyncSet(let id, let fullsync): shards[id]?.fullsync = fullsync
+    case .serversDeclared(let id, let servers): shards[id]?.mysql = MySQLReplication(servers: servers)
+    case .electionBegun(let id, let term, let successor, _):
+      shards[id]?.mysql?.beginElection(term: term, successor: successor)
+    case .primaryChosen(let id, let term, let node): shards[id]?.mysql?.choose(node, term: term)
     case .removed(let id):
       shards[id] = nil
       removedShards.insert(id)
@@ -54,11 +61,17 @@ package enum ShardEvent: Sendable, Hashable {
   /// It has this class from now on (`ShardClass`).
   case classSet(ShardID, String)
   case fullsyncSet(ShardID, Fullsync)
+  /// It is a MySQL shard, in its first term. Since feature level 29, as the next two.
+  case serversDeclared(ShardID, [NodeID: MySQLReplication.Server])
+  /// A failover, or a switchover to `successor`. It has no primary until one is chosen.
+  case electionBegun(ShardID, term: UInt64, successor: NodeID?, reason: String)
+  case primaryChosen(ShardID, term: UInt64, NodeID)
 
   package var shardID: ShardID {
     switch self {
     case .drainBegun(let id, _), .drainCancelled(let id), .removed(let id), .classSet(let id, _),
-      .fullsyncSet(let id, _):
+      .fullsyncSet(let id, _), .serversDeclared(let id, _), .electionBegun(let id, _, _, _),
+      .primaryChosen(let id, _, _):
       id
     }
   }
@@ -70,13 +83,18 @@ package enum ShardEvent: Sendable, Hashable {
     case .removed: EventHeader(.shardRemoved, since: FeatureLevel.coordination)
     case .classSet: EventHeader(.shardClassSet, since: FeatureLevel.coordination)
     case .fullsyncSet: EventHeader(.shardFullsyncSet, since: FeatureLevel.fullsync, concernsTablets: true)
+    case .serversDeclared: EventHeader(.shardServersDeclared, since: FeatureLevel.mysqlShards)
+    case .electionBegun: EventHeader(.primaryElectionBegun, since: FeatureLevel.mysqlShards)
+    case .primaryChosen: EventHeader(.primaryChosen, since: FeatureLevel.mysqlShards)
     }
   }
 
   var effect: EventEffect {
     switch self {
     case .removed: .ends(.shard(shardID))
-    case .drainBegun, .drainCancelled, .classSet, .fullsyncSet: .concerns([.shard(shardID)])
+    case .drainBegun, .drainCancelled, .classSet, .fullsyncSet, .serversDeclared, .electionBegun:
+      .concerns([.shard(shardID)])
+    case .primaryChosen(let id, _, let node): .concerns([.shard(id), .node(node)])
     }
   }
 
@@ -86,6 +104,12 @@ package enum ShardEvent: Sendable, Hashable {
     case .drainBegun(let id, let reason): "shard \(id)" + because(reason)
     case .fullsyncSet(let id, let fullsync): "shard \(id): \(fullsync)"
     case .classSet(let id, let name): "shard \(id): \(name)"
+    case .serversDeclared(let id, let servers):
+      "shard \(id): MySQL at "
+        + servers.sorted { $0.key < $1.key }.map { "\($0.value) (\(names[$0.key]))" }.joined(separator: ", ")
+    case .electionBegun(let id, let term, let successor, let reason):
+      "shard \(id), term \(term): " + (successor.map { "switchover to \(names[$0])" } ?? "failover") + because(reason)
+    case .primaryChosen(let id, let term, let node): "shard \(id), term \(term): \(names[node])"
     case .drainCancelled(let id), .removed(let id): "shard \(id)"
     }
   }

@@ -69,6 +69,7 @@ extension TabletDefinition {
   /// The shards that lack a copy of its automatic mirror.
   package func shardsToMirror(in image: Image) -> [ShardID] {
     guard automaticMirror?.isWanted == true else { return [] }
-    return referringShards(in: image).filter { !isHeld(by: $0) && image.shards[$0]?.isDraining == false }
+    let takers = image.mirrorShards
+    return referringShards(in: image).filter { !isHeld(by: $0) && takers.contains($0) }
   }
 }

@@ -1,5 +1,5 @@
-/// A mirror table (`WITH (shard = all)`) has one tablet with a copy on every shard. A write changes all copies in one
-/// transaction, in the order of the shards, under the lock of the first one's copy; a read uses any copy.
+/// A mirror table (`WITH (shard = all)`) has one tablet with a copy on each of the `mirrorShards`. A write changes all
+/// copies in one transaction, in the order of the shards, under the lock of the first one's copy; a read uses any copy.
 extension TableDefinition {
   package static let shardOption = "shard"
   package static let allShards = "all"
@@ -29,7 +29,7 @@ extension Image {
   /// The missing copies of mirror tables: by tablet, then by shard.
   package var missingCopies: [(tablet: TabletDefinition, shard: ShardID)] {
     guard !mirrors.isEmpty else { return [] }
-    let takers = shards.values.filter { !$0.isDraining }.map(\.id).sorted()
+    let takers = mirrorShards
     return mirrorTablets.flatMap { tablet in
       takers.filter { !tablet.copies.contains($0) }.map { (tablet, $0) }
     }

@@ -201,6 +201,10 @@ extension Image {
     if table.isMirror { return "it is a mirror table" }
     if materializedViews[table.id] != nil { return "it is a materialized view" }
     if schemas[table.schemaID]?.session != nil { return "it is temporary" }
+    for shard in tablets(of: table.id).flatMap({ [$0.shardID, destination(of: $0)] }) {
+      let capabilities = capabilities(of: shard)
+      if !capabilities.holdsPieces { return "it is on \(capabilities.kindName) shard \(shard)" }
+    }
     return tableGroup(of: table).map { "it is in table group \"\($0)\"" }
   }
 

@@ -6,6 +6,10 @@ package enum ShardClass {
   package static let hot = "hot"
   /// For partitions that have expired according to `cold_after`.
   package static let cold = "cold"
+  /// The default for MySQL shards. A class has shards of one kind only.
+  package static let mysql = "mysql"
+  /// The setting with the class for new tables that name none. Since feature level 29.
+  package static let defaultSettingName = "placement.default-class"
 
   /// Whether a text is a valid class name: an identifier in lower case.
   package static func isName(_ text: String) -> Bool {
@@ -110,8 +114,11 @@ package struct ShardClassifier {
     guard let table = image.tables[tablet.tableID] else {
       return Answer(shardClass: ShardClass.hot, cause: .standard)
     }
-    return answer(
-      for: table, isCold: image.shards[image.destination(of: tablet)]?.shardClass == ShardClass.cold)
+    let shard = image.shards[image.destination(of: tablet)]
+    let found = answer(for: table, isCold: shard?.shardClass == ShardClass.cold)
+    // Somebody has put it there, so it stays until its options name another class.
+    guard found.cause == .standard, let shard, !shard.capabilities.isBalanced else { return found }
+    return Answer(shardClass: shard.shardClass, cause: .standard)
   }
 
   /// For people, the reason for a tablet's class: `cold_after of 90 days: p2024 ended 2024-12-31`.
@@ -157,12 +164,22 @@ package struct ShardClassifier {
 }
 
 extension Image {
-  /// The class set by a table, or by the nearest table of which it is a partition.
-  package func statedClass(of table: TableDefinition) -> String {
+  /// The class for new tables that name none: the operator's choice, else `hot`, else that of the only shards there are.
+  package var defaultShardClass: String {
+    if let chosen = settings[ShardClass.defaultSettingName] { return chosen }
+    guard !shards.values.contains(where: \.capabilities.isBalanced) else { return ShardClass.hot }
+    return shards.values.filter(\.takesTablets).min { $0.id < $1.id }?.shardClass ?? ShardClass.hot
+  }
+
+  /// The class set by a table, or by the nearest table of which it is a partition; `hot` if none is set.
+  package func statedClass(of table: TableDefinition) -> String { namedClass(of: table) ?? ShardClass.hot }
+
+  /// The same, but nil if none is set.
+  package func namedClass(of table: TableDefinition) -> String? {
     var table = table.indexOfEntries.flatMap { indexes[$0] }.flatMap { tables[$0.tableID] } ?? table
     while true {
       if let name = table.options[TableDefinition.classOption] { return name }
-      guard let parent = table.partition.flatMap({ tables[$0.parentID] }) else { return ShardClass.hot }
+      guard let parent = table.partition.flatMap({ tables[$0.parentID] }) else { return nil }
       table = parent
     }
   }
@@ -181,7 +198,7 @@ extension Image {
 
   /// Whether a shard of the class accepts tablets.
   package func hasTaker(ofClass name: String) -> Bool {
-    shards.values.contains { $0.shardClass == name && !$0.isDraining }
+    shards.values.contains { $0.shardClass == name && $0.takesTablets }
   }
 
   /// The other tables and partitions of a table's group with the same bounds, from the table down. All share a class.

@@ -38,6 +38,8 @@ package struct ShardDefinition: Sendable, Hashable {
   /// The class of its storage (`ShardClass`). Since feature level 3.
   package var shardClass: String
   package var fullsync = Fullsync()
+  /// nil: an SQLite shard. Since feature level 29.
+  package var mysql: MySQLReplication?
   package init(
     id: ShardID, name: String, replicas: [NodeID], isDraining: Bool = false, shardClass: String = ShardClass.hot
   ) {

@@ -200,17 +200,8 @@ extension Image {
       kind: table.partitioning != nil ? "partitioned table" : table.partition != nil ? "partition" : "table",
       owner: roleName(table.ownerID), columns: table.columns.count, indexes: indexes(of: table.id).count,
       tablets: tablets.map(\.id.rawValue), shards: Set(tablets.flatMap(\.holders).map(\.rawValue)).sorted(),
-      group: tableGroup(of: table), shardClass: namesClass(table) ? statedClass(of: table) : nil,
+      group: tableGroup(of: table), shardClass: namedClass(of: table),
       database: otherDatabase(of: table))
-  }
-
-  private func namesClass(_ table: TableDefinition) -> Bool {
-    var table = table
-    while table.options[TableDefinition.classOption] == nil {
-      guard let parent = table.partition.flatMap({ tables[$0.parentID] }) else { return false }
-      table = parent
-    }
-    return true
   }
 
   private func summary(_ tablet: TabletDefinition) -> TableDetails.Tablet {

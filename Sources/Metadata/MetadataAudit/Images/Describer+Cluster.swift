@@ -48,6 +48,14 @@ extension Describer {
     fields += Field.present([
       "class": shard.shardClass, "fullsync": shard.fullsync == Fullsync() ? nil : shard.fullsync.description,
     ])
+    if let mysql = shard.mysql {
+      fields.append(Field("MySQL servers", mysql.sortedServers.map { "\($0.server) (\(image.nodeName($0.node)))" }))
+      fields += Field.present([
+        "term": "\(mysql.term)", "primary": mysql.primary.map(image.nodeName),
+        "successor": mysql.successor.map(image.nodeName),
+      ])
+      fields += Field.flags(["has had a primary": mysql.hasHadPrimary && mysql.primary == nil])
+    }
     fields += Field.flags(["draining": shard.isDraining])
     return ObjectDescription(kind: .shard, id: "\(shard.id)", name: shard.name, fields: fields)
   }

@@ -105,6 +105,17 @@ extension ImageTree {
         ImageEntry("draining", .flag(shard.isDraining)),
         ImageEntry("class", .text(shard.shardClass)),
       ] + (shard.fullsync == Fullsync() ? [] : [ImageEntry("fullsync", .text(shard.fullsync.description))])
+        + (shard.mysql.map { [ImageEntry("mysql", treeNode($0))] } ?? [])
+    }
+  }
+
+  private func treeNode(_ mysql: MySQLReplication) -> ImageNode {
+    .folder {
+      [
+        ImageEntry("servers", .list(mysql.sortedServers.map { "\($0.node) at \($0.server)" })),
+        ImageEntry("term", .number(mysql.term)),
+      ] + (mysql.primary.map { [ImageEntry("primary", .number($0.rawValue))] } ?? [])
+        + (mysql.successor.map { [ImageEntry("successor", .number($0.rawValue))] } ?? [])
     }
   }
 

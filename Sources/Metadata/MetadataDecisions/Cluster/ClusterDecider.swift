@@ -95,7 +95,7 @@ struct ClusterDecider {
     decision.emit(.nodeRemoved(id))
   }
 
-  private func checkAddress(_ host: String, _ port: Int, _ postgresPort: Int?) throws(Rejection) {
+  func checkAddress(_ host: String, _ port: Int, _ postgresPort: Int?) throws(Rejection) {
     let ports = [port] + (postgresPort.map { [$0] } ?? [])
     guard !host.isEmpty, host.utf8.count <= 255, ports.allSatisfy({ (1...65535).contains($0) }) else {
       throw Rejection(

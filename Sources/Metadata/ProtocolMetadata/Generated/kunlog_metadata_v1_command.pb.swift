@@ -839,6 +839,31 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .changeMirror(newValue)}
   }
 
+  /// Since feature level 29.
+  package var declareShardServers: Kunlog_Metadata_V1_DeclareShardServers {
+    get {
+      if case .declareShardServers(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_DeclareShardServers()
+    }
+    set {kind = .declareShardServers(newValue)}
+  }
+
+  package var beginPrimaryElection: Kunlog_Metadata_V1_BeginPrimaryElection {
+    get {
+      if case .beginPrimaryElection(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_BeginPrimaryElection()
+    }
+    set {kind = .beginPrimaryElection(newValue)}
+  }
+
+  package var choosePrimary: Kunlog_Metadata_V1_ChoosePrimary {
+    get {
+      if case .choosePrimary(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ChoosePrimary()
+    }
+    set {kind = .choosePrimary(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -961,6 +986,10 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     case requestGlobalIndex(Kunlog_Metadata_V1_RequestGlobalIndex)
     case advanceGlobalIndex(Kunlog_Metadata_V1_AdvanceGlobalIndex)
     case changeMirror(Kunlog_Metadata_V1_ChangeMirror)
+    /// Since feature level 29.
+    case declareShardServers(Kunlog_Metadata_V1_DeclareShardServers)
+    case beginPrimaryElection(Kunlog_Metadata_V1_BeginPrimaryElection)
+    case choosePrimary(Kunlog_Metadata_V1_ChoosePrimary)
 
   }
 
@@ -2405,7 +2434,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}create_cluster\0\u{3}set_setting\0\u{3}register_node\0\u{3}update_node_address\0\u{3}remove_node\0\u{3}create_shard\0\u{3}add_replica\0\u{3}record_note\0\u{3}raise_feature_level\0\u{4}\u{b}create_schema\0\u{3}drop_schema\0\u{3}create_table\0\u{3}drop_tables\0\u{3}truncate_tables\0\u{3}create_index\0\u{3}drop_indexes\0\u{3}create_sequence\0\u{3}alter_sequence\0\u{3}drop_sequences\0\u{3}reserve_sequence\0\u{3}set_sequence_value\0\u{3}create_view\0\u{3}drop_views\0\u{3}create_role\0\u{3}alter_role\0\u{3}drop_role\0\u{3}set_table_options\0\u{3}alter_table\0\u{3}alter_object\0\u{3}grant_privileges\0\u{3}revoke_privileges\0\u{3}grant_roles\0\u{3}revoke_roles\0\u{3}create_materialized_view\0\u{3}refresh_materialized_view\0\u{3}drop_materialized_views\0\u{3}create_function\0\u{3}drop_functions\0\u{4}\u{2}plan_schema_change\0\u{3}complete_schema_change_step\0\u{3}fail_schema_change\0\u{3}pause_schema_change\0\u{3}resume_schema_change\0\u{3}state_schema_change\0\u{4}\u{5}decide_transaction\0\u{3}resolve_transaction\0\u{3}settle_transactions\0\u{3}add_definitions\0\u{3}undo_definitions\0\u{4}\u{6}elect_manager\0\u{3}resign_manager\0\u{4}\u{9}plan_migration\0\u{3}advance_migration\0\u{3}pause_migration\0\u{3}resume_migration\0\u{3}retry_migration\0\u{3}fail_migration\0\u{3}reverse_migration\0\u{3}give_up_reverse\0\u{3}complete_migration\0\u{3}report_migration\0\u{3}expire_cut\0\u{4}\u{a}drain_shard\0\u{3}undrain_shard\0\u{3}remove_shard\0\u{3}remove_replica\0\u{3}mark_node_failed\0\u{3}mark_node_well\0\u{3}drain_node\0\u{3}set_shard_class\0\u{3}set_shard_fullsync\0\u{3}set_node_loops\0\u{3}begin_epoch\0\u{3}fence_epoch\0\u{3}retire_epoch\0\u{4}\u{8}set_comment\0\u{3}create_database\0\u{3}drop_database\0\u{3}create_temporary_schema\0\u{3}create_type\0\u{3}replace_type\0\u{3}drop_types\0\u{3}create_extension\0\u{3}drop_extensions\0\u{4}\u{2}set_attachment\0\u{3}drop_attachment\0\u{3}alter_function\0\u{3}create_slot\0\u{3}hold_slot\0\u{3}advance_slot\0\u{3}invalidate_slot\0\u{3}drop_slot\0\u{3}plan_import\0\u{3}request_import\0\u{3}report_import\0\u{4}\u{a}request_global_index\0\u{3}advance_global_index\0\u{4}\u{4}change_mirror\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}create_cluster\0\u{3}set_setting\0\u{3}register_node\0\u{3}update_node_address\0\u{3}remove_node\0\u{3}create_shard\0\u{3}add_replica\0\u{3}record_note\0\u{3}raise_feature_level\0\u{4}\u{b}create_schema\0\u{3}drop_schema\0\u{3}create_table\0\u{3}drop_tables\0\u{3}truncate_tables\0\u{3}create_index\0\u{3}drop_indexes\0\u{3}create_sequence\0\u{3}alter_sequence\0\u{3}drop_sequences\0\u{3}reserve_sequence\0\u{3}set_sequence_value\0\u{3}create_view\0\u{3}drop_views\0\u{3}create_role\0\u{3}alter_role\0\u{3}drop_role\0\u{3}set_table_options\0\u{3}alter_table\0\u{3}alter_object\0\u{3}grant_privileges\0\u{3}revoke_privileges\0\u{3}grant_roles\0\u{3}revoke_roles\0\u{3}create_materialized_view\0\u{3}refresh_materialized_view\0\u{3}drop_materialized_views\0\u{3}create_function\0\u{3}drop_functions\0\u{4}\u{2}plan_schema_change\0\u{3}complete_schema_change_step\0\u{3}fail_schema_change\0\u{3}pause_schema_change\0\u{3}resume_schema_change\0\u{3}state_schema_change\0\u{4}\u{5}decide_transaction\0\u{3}resolve_transaction\0\u{3}settle_transactions\0\u{3}add_definitions\0\u{3}undo_definitions\0\u{4}\u{6}elect_manager\0\u{3}resign_manager\0\u{4}\u{9}plan_migration\0\u{3}advance_migration\0\u{3}pause_migration\0\u{3}resume_migration\0\u{3}retry_migration\0\u{3}fail_migration\0\u{3}reverse_migration\0\u{3}give_up_reverse\0\u{3}complete_migration\0\u{3}report_migration\0\u{3}expire_cut\0\u{4}\u{a}drain_shard\0\u{3}undrain_shard\0\u{3}remove_shard\0\u{3}remove_replica\0\u{3}mark_node_failed\0\u{3}mark_node_well\0\u{3}drain_node\0\u{3}set_shard_class\0\u{3}set_shard_fullsync\0\u{3}set_node_loops\0\u{3}begin_epoch\0\u{3}fence_epoch\0\u{3}retire_epoch\0\u{4}\u{8}set_comment\0\u{3}create_database\0\u{3}drop_database\0\u{3}create_temporary_schema\0\u{3}create_type\0\u{3}replace_type\0\u{3}drop_types\0\u{3}create_extension\0\u{3}drop_extensions\0\u{4}\u{2}set_attachment\0\u{3}drop_attachment\0\u{3}alter_function\0\u{3}create_slot\0\u{3}hold_slot\0\u{3}advance_slot\0\u{3}invalidate_slot\0\u{3}drop_slot\0\u{3}plan_import\0\u{3}request_import\0\u{3}report_import\0\u{4}\u{a}request_global_index\0\u{3}advance_global_index\0\u{4}\u{4}change_mirror\0\u{4}\u{5}declare_shard_servers\0\u{3}begin_primary_election\0\u{3}choose_primary\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3687,6 +3716,45 @@ nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftPr
           self.kind = .changeMirror(v)
         }
       }()
+      case 160: try {
+        var v: Kunlog_Metadata_V1_DeclareShardServers?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .declareShardServers(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .declareShardServers(v)
+        }
+      }()
+      case 161: try {
+        var v: Kunlog_Metadata_V1_BeginPrimaryElection?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .beginPrimaryElection(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .beginPrimaryElection(v)
+        }
+      }()
+      case 162: try {
+        var v: Kunlog_Metadata_V1_ChoosePrimary?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .choosePrimary(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .choosePrimary(v)
+        }
+      }()
       default: break
       }
     }
@@ -4089,6 +4157,18 @@ nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftPr
     case .changeMirror?: try {
       guard case .changeMirror(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 155)
+    }()
+    case .declareShardServers?: try {
+      guard case .declareShardServers(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 160)
+    }()
+    case .beginPrimaryElection?: try {
+      guard case .beginPrimaryElection(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 161)
+    }()
+    case .choosePrimary?: try {
+      guard case .choosePrimary(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 162)
     }()
     case nil: break
     }

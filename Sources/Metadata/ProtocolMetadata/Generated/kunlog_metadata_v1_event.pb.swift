@@ -220,6 +220,31 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .shardFullsyncSet(newValue)}
   }
 
+  /// Since feature level 29.
+  package var shardServersDeclared: Kunlog_Metadata_V1_ShardServersDeclared {
+    get {
+      if case .shardServersDeclared(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ShardServersDeclared()
+    }
+    set {kind = .shardServersDeclared(newValue)}
+  }
+
+  package var primaryElectionBegun: Kunlog_Metadata_V1_PrimaryElectionBegun {
+    get {
+      if case .primaryElectionBegun(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_PrimaryElectionBegun()
+    }
+    set {kind = .primaryElectionBegun(newValue)}
+  }
+
+  package var primaryChosen: Kunlog_Metadata_V1_PrimaryChosen {
+    get {
+      if case .primaryChosen(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_PrimaryChosen()
+    }
+    set {kind = .primaryChosen(newValue)}
+  }
+
   /// CreateCluster.
   package var databaseCreated: Kunlog_Metadata_V1_Database {
     get {
@@ -1066,6 +1091,10 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case shardClassSet(Kunlog_Metadata_V1_ShardClassSet)
     /// Since feature level 12.
     case shardFullsyncSet(Kunlog_Metadata_V1_ShardFullsyncSet)
+    /// Since feature level 29.
+    case shardServersDeclared(Kunlog_Metadata_V1_ShardServersDeclared)
+    case primaryElectionBegun(Kunlog_Metadata_V1_PrimaryElectionBegun)
+    case primaryChosen(Kunlog_Metadata_V1_PrimaryChosen)
     /// CreateCluster.
     case databaseCreated(Kunlog_Metadata_V1_Database)
     /// CreateSchema.
@@ -1618,7 +1647,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Event"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_created\0\u{3}feature_level_raised\0\u{3}setting_changed\0\u{3}cluster_restored\0\u{4}\u{6}node_registered\0\u{3}node_address_changed\0\u{3}node_removed\0\u{3}node_failed\0\u{3}node_returned\0\u{3}node_drain_begun\0\u{3}node_loops_set\0\u{3}epoch_begun\0\u{3}epoch_fenced\0\u{3}epoch_retired\0\u{3}shard_created\0\u{3}replica_added\0\u{3}replica_removed\0\u{3}shard_drain_begun\0\u{3}shard_drain_cancelled\0\u{3}shard_removed\0\u{3}shard_class_set\0\u{3}shard_fullsync_set\0\u{4}\u{3}database_created\0\u{3}schema_created\0\u{3}schema_dropped\0\u{3}table_created\0\u{3}table_dropped\0\u{3}column_default_changed\0\u{3}index_created\0\u{3}index_dropped\0\u{3}sequence_created\0\u{3}sequence_altered\0\u{3}sequence_dropped\0\u{3}sequence_reserved\0\u{3}sequence_value_set\0\u{3}view_created\0\u{3}view_replaced\0\u{3}view_dropped\0\u{3}materialized_view_created\0\u{3}materialized_view_refreshed\0\u{3}function_created\0\u{3}function_replaced\0\u{3}function_dropped\0\u{3}schema_change_planned\0\u{3}schema_change_step_done\0\u{3}schema_change_completed\0\u{3}schema_change_failed\0\u{3}table_options_changed\0\u{3}table_altered\0\u{3}index_altered\0\u{3}schema_altered\0\u{4}\u{2}role_created\0\u{3}role_altered\0\u{3}role_dropped\0\u{3}privileges_changed\0\u{3}role_granted\0\u{3}role_revoked\0\u{3}schema_change_paused\0\u{3}schema_change_resumed\0\u{3}schema_change_stated\0\u{4}\u{c}tablet_created\0\u{3}tablet_dropped\0\u{3}tablet_cleared\0\u{3}mirror_changed\0\u{4}\u{11}note_recorded\0\u{4}\u{a}transaction_decided\0\u{3}transaction_resolved\0\u{3}transactions_settled\0\u{3}definitions_added\0\u{3}definitions_undone\0\u{4}\u{6}manager_elected\0\u{3}manager_resigned\0\u{4}\u{9}migration_planned\0\u{3}migration_snapshot_taken\0\u{3}migration_transferred\0\u{3}migration_loaded\0\u{3}migration_caught_up\0\u{3}migration_writes_cut\0\u{3}tablet_routed\0\u{3}migration_finishing\0\u{3}migration_source_dropped\0\u{3}migration_paused\0\u{3}migration_resumed\0\u{3}migration_retried\0\u{3}migration_failed\0\u{3}migration_rolled_back\0\u{3}migration_reversed\0\u{3}migration_abandoned\0\u{3}migration_reverse_requested\0\u{3}migration_reverse_given_up\0\u{3}migration_progressed\0\u{4}\u{c}comment_changed\0\u{3}database_dropped\0\u{3}type_created\0\u{3}type_altered\0\u{3}type_dropped\0\u{3}extension_created\0\u{3}extension_dropped\0\u{4}\u{4}attachment_set\0\u{3}attachment_dropped\0\u{3}database_altered\0\u{3}slot_set\0\u{3}slot_advanced\0\u{3}slot_dropped\0\u{3}import_set\0\u{3}import_progressed\0\u{4}\u{3}row_security_set\0\u{3}row_security_dropped\0\u{3}role_attribute_set\0\u{3}role_attribute_dropped\0\u{3}inheritance_set\0\u{3}inheritance_dropped\0\u{3}statistics_set\0\u{3}statistics_dropped\0\u{3}publication_set\0\u{3}publication_dropped\0\u{3}publication_member_set\0\u{3}publication_member_dropped\0\u{3}property_set\0\u{3}property_dropped\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_created\0\u{3}feature_level_raised\0\u{3}setting_changed\0\u{3}cluster_restored\0\u{4}\u{6}node_registered\0\u{3}node_address_changed\0\u{3}node_removed\0\u{3}node_failed\0\u{3}node_returned\0\u{3}node_drain_begun\0\u{3}node_loops_set\0\u{3}epoch_begun\0\u{3}epoch_fenced\0\u{3}epoch_retired\0\u{3}shard_created\0\u{3}replica_added\0\u{3}replica_removed\0\u{3}shard_drain_begun\0\u{3}shard_drain_cancelled\0\u{3}shard_removed\0\u{3}shard_class_set\0\u{3}shard_fullsync_set\0\u{4}\u{3}database_created\0\u{3}schema_created\0\u{3}schema_dropped\0\u{3}table_created\0\u{3}table_dropped\0\u{3}column_default_changed\0\u{3}index_created\0\u{3}index_dropped\0\u{3}sequence_created\0\u{3}sequence_altered\0\u{3}sequence_dropped\0\u{3}sequence_reserved\0\u{3}sequence_value_set\0\u{3}view_created\0\u{3}view_replaced\0\u{3}view_dropped\0\u{3}materialized_view_created\0\u{3}materialized_view_refreshed\0\u{3}function_created\0\u{3}function_replaced\0\u{3}function_dropped\0\u{3}schema_change_planned\0\u{3}schema_change_step_done\0\u{3}schema_change_completed\0\u{3}schema_change_failed\0\u{3}table_options_changed\0\u{3}table_altered\0\u{3}index_altered\0\u{3}schema_altered\0\u{4}\u{2}role_created\0\u{3}role_altered\0\u{3}role_dropped\0\u{3}privileges_changed\0\u{3}role_granted\0\u{3}role_revoked\0\u{3}schema_change_paused\0\u{3}schema_change_resumed\0\u{3}schema_change_stated\0\u{4}\u{c}tablet_created\0\u{3}tablet_dropped\0\u{3}tablet_cleared\0\u{3}mirror_changed\0\u{4}\u{11}note_recorded\0\u{4}\u{a}transaction_decided\0\u{3}transaction_resolved\0\u{3}transactions_settled\0\u{3}definitions_added\0\u{3}definitions_undone\0\u{4}\u{6}manager_elected\0\u{3}manager_resigned\0\u{4}\u{9}migration_planned\0\u{3}migration_snapshot_taken\0\u{3}migration_transferred\0\u{3}migration_loaded\0\u{3}migration_caught_up\0\u{3}migration_writes_cut\0\u{3}tablet_routed\0\u{3}migration_finishing\0\u{3}migration_source_dropped\0\u{3}migration_paused\0\u{3}migration_resumed\0\u{3}migration_retried\0\u{3}migration_failed\0\u{3}migration_rolled_back\0\u{3}migration_reversed\0\u{3}migration_abandoned\0\u{3}migration_reverse_requested\0\u{3}migration_reverse_given_up\0\u{3}migration_progressed\0\u{4}\u{c}comment_changed\0\u{3}database_dropped\0\u{3}type_created\0\u{3}type_altered\0\u{3}type_dropped\0\u{3}extension_created\0\u{3}extension_dropped\0\u{4}\u{4}attachment_set\0\u{3}attachment_dropped\0\u{3}database_altered\0\u{3}slot_set\0\u{3}slot_advanced\0\u{3}slot_dropped\0\u{3}import_set\0\u{3}import_progressed\0\u{4}\u{3}row_security_set\0\u{3}row_security_dropped\0\u{3}role_attribute_set\0\u{3}role_attribute_dropped\0\u{3}inheritance_set\0\u{3}inheritance_dropped\0\u{3}statistics_set\0\u{3}statistics_dropped\0\u{3}publication_set\0\u{3}publication_dropped\0\u{3}publication_member_set\0\u{3}publication_member_dropped\0\u{3}property_set\0\u{3}property_dropped\0\u{4}\u{7}shard_servers_declared\0\u{3}primary_election_begun\0\u{3}primary_chosen\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3186,6 +3215,45 @@ nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProt
           self.kind = .propertyDropped(v)
         }
       }()
+      case 200: try {
+        var v: Kunlog_Metadata_V1_ShardServersDeclared?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .shardServersDeclared(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .shardServersDeclared(v)
+        }
+      }()
+      case 201: try {
+        var v: Kunlog_Metadata_V1_PrimaryElectionBegun?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .primaryElectionBegun(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .primaryElectionBegun(v)
+        }
+      }()
+      case 202: try {
+        var v: Kunlog_Metadata_V1_PrimaryChosen?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .primaryChosen(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .primaryChosen(v)
+        }
+      }()
       default: break
       }
     }
@@ -3676,6 +3744,18 @@ nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProt
     case .propertyDropped?: try {
       guard case .propertyDropped(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 193)
+    }()
+    case .shardServersDeclared?: try {
+      guard case .shardServersDeclared(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 200)
+    }()
+    case .primaryElectionBegun?: try {
+      guard case .primaryElectionBegun(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 201)
+    }()
+    case .primaryChosen?: try {
+      guard case .primaryChosen(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 202)
     }()
     case nil: break
     }

@@ -211,6 +211,9 @@ package nonisolated struct Kunlog_Storage_V1_BackupStep: Sendable {
   /// How long it took to fetch the logs; 0: unknown.
   package var durationMicroseconds: Int64 = 0
 
+  /// The MySQL shards whose rows the operator has left out, ascending. Since feature level 29.
+  package var leftOutShards: [UInt32] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Piece: Sendable {
@@ -592,7 +595,7 @@ nonisolated extension Kunlog_Storage_V1_LogEntries.Entry: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".BackupStep"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}backup\0\u{1}time\0\u{1}previous\0\u{1}metadata\0\u{1}shards\0\u{4}\"clock_time\0\u{3}duration_microseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}backup\0\u{1}time\0\u{1}previous\0\u{1}metadata\0\u{1}shards\0\u{4}\"clock_time\0\u{3}duration_microseconds\0\u{3}left_out_shards\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -608,6 +611,7 @@ nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, Swift
       case 6: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Storage_V1_BackupStep.Log>.self, value: &self.shards) }()
       case 40: try { try decoder.decodeSingularInt64Field(value: &self.clockTime) }()
       case 41: try { try decoder.decodeSingularInt64Field(value: &self.durationMicroseconds) }()
+      case 42: try { try decoder.decodeRepeatedUInt32Field(value: &self.leftOutShards) }()
       default: break
       }
     }
@@ -642,6 +646,9 @@ nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, Swift
     if self.durationMicroseconds != 0 {
       try visitor.visitSingularInt64Field(value: self.durationMicroseconds, fieldNumber: 41)
     }
+    if !self.leftOutShards.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.leftOutShards, fieldNumber: 42)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -654,6 +661,7 @@ nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, Swift
     if lhs.shards != rhs.shards {return false}
     if lhs.clockTime != rhs.clockTime {return false}
     if lhs.durationMicroseconds != rhs.durationMicroseconds {return false}
+    if lhs.leftOutShards != rhs.leftOutShards {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -2304,11 +2304,63 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._microsecondsPerCore = newValue}
   }
 
+  /// Set by the wrapper of a MySQL server.
+  package var mysql: Kunlog_Storage_V1_MySQLServerStatus {
+    get {_storage._mysql ?? Kunlog_Storage_V1_MySQLServerStatus()}
+    set {_uniqueStorage()._mysql = newValue}
+  }
+  /// Returns true if `mysql` has been explicitly set.
+  package var hasMysql: Bool {_storage._mysql != nil}
+  /// Clears the value of `mysql`. Subsequent reads from it will return its default value.
+  package mutating func clearMysql() {_uniqueStorage()._mysql = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// What a wrapper knows of its MySQL server (docs/design/mysql-shards.md).
+package nonisolated struct Kunlog_Storage_V1_MySQLServerStatus: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The wrapper takes part in no earlier term.
+  package var promisedTerm: UInt64 = 0
+
+  /// The server receives nothing from a former primary, and has applied all that it has received.
+  package var isDetached: Bool = false
+
+  /// The server has the shard's data: it is not blank, and not in the middle of a clone.
+  package var hasHistory_p: Bool = false
+
+  /// The term of the last primary whose writes it has.
+  package var historyTerm: UInt64 = 0
+
+  /// The number of its GTIDs.
+  package var transactions: UInt64 = 0
+
+  package var isReachable: Bool = false
+
+  /// "primary", "replica", "detached", "rebuilding", "starting", "unreachable".
+  package var state: String = String()
+
+  /// For people; empty: there is none.
+  package var problem: String = String()
+
+  package var version: String = String()
+
+  /// At the primary: the replicas that acknowledge its commits.
+  package var acknowledgingReplicas: UInt32 = 0
+
+  /// At a replica: how far it is behind with applying.
+  package var lagSeconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 package nonisolated struct Kunlog_Storage_V1_VacuumRequest: Sendable {
@@ -5359,7 +5411,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{4}\u{6}loop_microseconds\0\u{3}microseconds_per_core\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{4}\u{6}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -5384,6 +5436,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _archivedMetadataIndexes: Dictionary<Int64,UInt64> = [:]
     var _loopMicroseconds: UInt64 = 0
     var _microsecondsPerCore: UInt64 = 0
+    var _mysql: Kunlog_Storage_V1_MySQLServerStatus? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -5416,6 +5469,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _archivedMetadataIndexes = source._archivedMetadataIndexes
       _loopMicroseconds = source._loopMicroseconds
       _microsecondsPerCore = source._microsecondsPerCore
+      _mysql = source._mysql
     }
   }
 
@@ -5456,6 +5510,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 24: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._archivedMetadataIndexes) }()
         case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._loopMicroseconds) }()
         case 31: try { try decoder.decodeSingularUInt64Field(value: &_storage._microsecondsPerCore) }()
+        case 40: try { try decoder.decodeSingularMessageField(value: &_storage._mysql) }()
         default: break
         }
       }
@@ -5464,6 +5519,10 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
     try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
       if _storage._shardID != 0 {
         try visitor.visitSingularUInt32Field(value: _storage._shardID, fieldNumber: 1)
       }
@@ -5530,6 +5589,9 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if _storage._microsecondsPerCore != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._microsecondsPerCore, fieldNumber: 31)
       }
+      try { if let v = _storage._mysql {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 40)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -5561,10 +5623,91 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._archivedMetadataIndexes != rhs_storage._archivedMetadataIndexes {return false}
         if _storage._loopMicroseconds != rhs_storage._loopMicroseconds {return false}
         if _storage._microsecondsPerCore != rhs_storage._microsecondsPerCore {return false}
+        if _storage._mysql != rhs_storage._mysql {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_MySQLServerStatus: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".MySQLServerStatus"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}promised_term\0\u{3}is_detached\0\u{3}has_history\0\u{3}history_term\0\u{1}transactions\0\u{3}is_reachable\0\u{1}state\0\u{1}problem\0\u{1}version\0\u{3}acknowledging_replicas\0\u{3}lag_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.promisedTerm) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isDetached) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.hasHistory_p) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.historyTerm) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.transactions) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.isReachable) }()
+      case 7: try { try decoder.decodeSingularStringField(value: &self.state) }()
+      case 8: try { try decoder.decodeSingularStringField(value: &self.problem) }()
+      case 9: try { try decoder.decodeSingularStringField(value: &self.version) }()
+      case 10: try { try decoder.decodeSingularUInt32Field(value: &self.acknowledgingReplicas) }()
+      case 11: try { try decoder.decodeSingularUInt64Field(value: &self.lagSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.promisedTerm != 0 {
+      try visitor.visitSingularUInt64Field(value: self.promisedTerm, fieldNumber: 1)
+    }
+    if self.isDetached != false {
+      try visitor.visitSingularBoolField(value: self.isDetached, fieldNumber: 2)
+    }
+    if self.hasHistory_p != false {
+      try visitor.visitSingularBoolField(value: self.hasHistory_p, fieldNumber: 3)
+    }
+    if self.historyTerm != 0 {
+      try visitor.visitSingularUInt64Field(value: self.historyTerm, fieldNumber: 4)
+    }
+    if self.transactions != 0 {
+      try visitor.visitSingularUInt64Field(value: self.transactions, fieldNumber: 5)
+    }
+    if self.isReachable != false {
+      try visitor.visitSingularBoolField(value: self.isReachable, fieldNumber: 6)
+    }
+    if !self.state.isEmpty {
+      try visitor.visitSingularStringField(value: self.state, fieldNumber: 7)
+    }
+    if !self.problem.isEmpty {
+      try visitor.visitSingularStringField(value: self.problem, fieldNumber: 8)
+    }
+    if !self.version.isEmpty {
+      try visitor.visitSingularStringField(value: self.version, fieldNumber: 9)
+    }
+    if self.acknowledgingReplicas != 0 {
+      try visitor.visitSingularUInt32Field(value: self.acknowledgingReplicas, fieldNumber: 10)
+    }
+    if self.lagSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.lagSeconds, fieldNumber: 11)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_MySQLServerStatus, rhs: Kunlog_Storage_V1_MySQLServerStatus) -> Bool {
+    if lhs.promisedTerm != rhs.promisedTerm {return false}
+    if lhs.isDetached != rhs.isDetached {return false}
+    if lhs.hasHistory_p != rhs.hasHistory_p {return false}
+    if lhs.historyTerm != rhs.historyTerm {return false}
+    if lhs.transactions != rhs.transactions {return false}
+    if lhs.isReachable != rhs.isReachable {return false}
+    if lhs.state != rhs.state {return false}
+    if lhs.problem != rhs.problem {return false}
+    if lhs.version != rhs.version {return false}
+    if lhs.acknowledgingReplicas != rhs.acknowledgingReplicas {return false}
+    if lhs.lagSeconds != rhs.lagSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
