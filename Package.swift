@@ -183,6 +183,7 @@ let package = Package(
       [
         target("Metadata", ["BinaryCoding", "SQLTypes", hashTrees]),
         target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], unspecialized),
+        target("MySQLTables", ["Metadata", "SQLTypes"]),
         target(
           "KunlogClient", ["EventLoop", "Metadata", "MetadataClient", "MetadataWire", "ProtocolMetadata"], unoptimized),
         target(

@@ -84,7 +84,7 @@ enum TabletChangeCoding {
           $0.name = column.name
           // Tablets know nothing of types that users define.
           $0.typeOid = column.type.stored.oid
-          $0.typeModifier = column.type.withoutDomain.keepsBlanks ? SQLType.blanksModifier : column.type.modifier
+          $0.typeModifier = column.type.withoutDomain.modifier
           $0.isNotNull = column.isNotNull
           $0.keepsNegativeZero = column.keepsNegativeZero
           $0.isFolded = column.type.isFolded
