@@ -64,7 +64,7 @@ enum ColumnForm: Sendable, Equatable {
     case .time: "TIME(6)"
     case .text(let length, let order):
       (length.map { "VARCHAR(\($0))" } ?? "LONGTEXT")
-        + (order.name == TextOrder.binary.name ? "" : " COLLATE \(order.name)")
+        + (order.name == TextOrder.binaryName ? "" : " COLLATE \(order.name)")
     case .bytes(let length): length.map { "VARBINARY(\($0))" } ?? "LONGBLOB"
     case .uuid: "BINARY(16)"
     case .tagged: "LONGBLOB"
@@ -95,6 +95,18 @@ enum ColumnForm: Sendable, Equatable {
     case .text(let length, let order): return length.map { $0 * order.characterBytes }
     case .bytes(let length): return length
     case .tagged: return nil
+    }
+  }
+
+  /// The most bytes that the value takes in InnoDB.
+  func bytes(of value: StoredValue) -> Int {
+    switch (self, value) {
+    case (_, .null): 0
+    case (.text, .text(let text)): min(text.utf8.count, mostBytes ?? .max)
+    case (.bytes, .blob(let bytes)): bytes.count
+    case (.tagged, .text(let text)): 1 + text.utf8.count
+    case (.tagged, .blob(let bytes)): 1 + bytes.count
+    default: mostBytes ?? 32
     }
   }
 

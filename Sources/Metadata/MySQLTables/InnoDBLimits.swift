@@ -10,8 +10,6 @@ enum InnoDBLimits {
   static let declaredRowBytes = 65_535
   /// Of the part of a row that stays in its page. InnoDB's limit is 8,126; the rest is for the record's header.
   static let pageRowBytes = 8000
-  /// The former values of an update must fit into one page of the undo log.
-  static let undoBytes = 16_000
 
   /// What a column adds to `declaredRowBytes`.
   static func declaredBytes(_ form: ColumnForm) -> Int {

@@ -61,13 +61,16 @@ package struct MySQLColumn: Sendable, Equatable {
       literal = Int64(exactly: number).map(StoredValue.integer)
     case (.float, .integer(let number)), (.double, .integer(let number)):
       return Double(exactly: number).map { appendSearchLiteral(.real($0), to: &sql) } ?? false
-    case (.decimal(let precision, _), .text(let text)):
-      let fits = DecimalText(text).map {
-        $0.wholeDigits <= precision && $0.scale <= DecimalText.mostScale
-          && $0.wholeDigits + $0.scale <= DecimalText.mostDigits
-      }
-      literal = fits == true ? value : nil
-    case (.text, .text(let text)): literal = text.utf8.count <= Self.mostValueBytes ? value : nil
+    case (.decimal(let precision, let scale), .text(let text)):
+      // MySQL cuts a literal to the column's scale, and then takes 0.00 for less than -0.001.
+      guard let shape = DecimalText(text), shape.wholeDigits <= precision - scale,
+        shape.scale <= scale || text.utf8.suffix(shape.scale - scale).allSatisfy({ $0 == UInt8(ascii: "0") })
+      else { return false }
+      let extra = max(0, shape.scale - scale)
+      sql += text.utf8.dropLast(extra > 0 && scale == 0 ? extra + 1 : extra)
+      return true
+    case (.text(_, let order), .text(let text)):
+      literal = text.utf8.count <= Self.mostValueBytes && order.repertoire.firstMissing(in: text) == nil ? value : nil
     case (.bytes, .blob(let bytes)): literal = bytes.count <= Self.mostValueBytes ? value : nil
     default: literal = objection(to: value) == nil ? value : nil
     }
@@ -129,10 +132,19 @@ package struct MySQLColumn: Sendable, Equatable {
     case (.date, .integer(let date)): return MomentText.holds(date: date) ? nil : Self.notInCalendar
     case (.datetime, .integer(let moment)): return MomentText.holds(timestamp: moment) ? nil : Self.notInCalendar
     case (.time, .integer(let time)): return MomentText.holds(time: time) ? nil : "TIME ends at 838:59:59"
-    case (.text(let length?, _), .text(let text)):
-      return text.utf8.count <= length || text.unicodeScalars.count <= length ? nil : tooLong(length, "characters")
+    case (.text(let length, let order), .text(let text)):
+      if let length, text.utf8.count > length, text.unicodeScalars.count > length {
+        return tooLong(length, "characters")
+      }
+      if text.utf8.count > Self.mostValueBytes { return Self.tooLarge }
+      return order.repertoire.firstMissing(in: text).map {
+        let digits = String($0.value, radix: 16, uppercase: true)
+        let point = "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+        return order.repertoire == .latin1
+          ? "latin1 lacks \(point)" : "an index in \(order.name) would sort \(point) otherwise than Kunlog"
+      }
     case (.bytes(let length?), .blob(let bytes)): return bytes.count <= length ? nil : tooLong(length, "bytes")
-    case (.text, .text(let text)), (.tagged, .text(let text)):
+    case (.tagged, .text(let text)):
       return text.utf8.count > Self.mostValueBytes ? Self.tooLarge : nil
     case (.bytes, .blob(let bytes)), (.tagged, .blob(let bytes)):
       return bytes.count > Self.mostValueBytes ? Self.tooLarge : nil

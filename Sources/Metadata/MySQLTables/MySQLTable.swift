@@ -22,12 +22,31 @@ package struct MySQLTable: Sendable, Equatable {
   /// Places, in the order of PRIMARY KEY. These columns are ordered.
   package let key: [Int]
   package let indexes: [Index]
+  private let undoRecord: UndoRecord
 
   /// - Throws: 0A000 for a table or index that InnoDB cannot have.
   package init(_ table: TableDefinition, indexes: [IndexDefinition]) throws(SQLError) {
     let layout = try TableLayout(table, indexes: indexes)
     (columns, key) = (layout.mysqlColumns, layout.key)
     self.indexes = layout.mysqlIndexes(on: columns)
+    undoRecord = UndoRecord(columns: columns, indexes: self.indexes)
+  }
+
+  /// Checks each value, and that InnoDB could update the row later.
+  ///
+  /// - Parameter row: a value for each of `columns`.
+  /// - Throws: 0A000.
+  package func check(row: [StoredValue]) throws(SQLError) {
+    for place in columns.indices { try columns[place]?.check(row[place]) }
+    guard !undoRecord.fits(row, columns) else { return }
+    let indexed = indexes.flatMap(\.columns).compactMap { place in
+      columns[place].map { ($0.form.bytes(of: row[place]), $0.sourceName) }
+    }
+    let longest = indexed.max { $0.0 < $1.0 }.map { ", of which column \"\($1)\" has \($0) bytes" } ?? ""
+    throw SQLError(
+      .featureNotSupported,
+      "a MySQL shard cannot store this row: InnoDB's undo log has no room for its indexed values\(longest)",
+      hint: "Shorten the values, drop an index, or keep the table on an SQLite shard.")
   }
 
   /// A SET statement under which literals, results and sorting are exact. Backslashes are escapes, and zero dates are valid.
@@ -48,7 +67,7 @@ package struct MySQLTable: Sendable, Equatable {
     var literal: [UInt8] = []
     literal.append(quoted: String(String.UnicodeScalarView(scalars)))
     return "CREATE TABLE \(name) (\(parts.joined(separator: ", "))) ENGINE=InnoDB ROW_FORMAT=DYNAMIC "
-      + "COLLATE=\(TextOrder.binary.name) COMMENT=\(String(decoding: literal, as: UTF8.self))"
+      + "COLLATE=\(TextOrder.binaryName) COMMENT=\(String(decoding: literal, as: UTF8.self))"
   }
 
   /// Whether both have the same columns and the same key, so that only indexes can differ.

@@ -17,8 +17,6 @@ struct TableLayout {
   private var columns: [Column?] = []
   private(set) var key: [Int] = [0]
   private var secondary: [(index: IndexDefinition, places: [Int])] = []
-  /// The most bytes that any index has of a column.
-  private var indexedBytes: [Int: Int] = [:]
 
   init(_ table: TableDefinition, indexes: [IndexDefinition]) throws(SQLError) {
     self.table = table
@@ -38,11 +36,10 @@ struct TableLayout {
       }
       secondary.append((index, try places(of: index)))
     }
-    for (place, bytes) in zip(key, keyShares(key, needs: key.map { form($0).mostBytes ?? .max })) {
-      resize(place, toBytes: bytes)
-    }
+    let shares = InnoDBLimits.shares(of: InnoDBLimits.keyBytes, needs: key.map { form($0).mostBytes ?? .max })
+    for (place, bytes) in zip(key, shares) { resize(place, toBytes: bytes) }
     try fitRow()
-    try fitIndexes()
+    for (index, places) in secondary { try checkPrefixes(of: index, places) }
   }
 
   var mysqlColumns: [MySQLColumn?] {
@@ -60,10 +57,7 @@ struct TableLayout {
   func mysqlIndexes(on columns: [MySQLColumn?]) -> [MySQLTable.Index] {
     var names = MySQLNames()
     return secondary.map { index, places in
-      let shares = keyShares(places, needs: places.map { indexedBytes[$0] ?? 0 })
-      let prefixes = zip(places, shares).map { place, bytes in
-        bytes == form(place).mostBytes ? nil : form(place).characterBytes.map { bytes / $0 }
-      }
+      let prefixes = prefixes(places)
       return MySQLTable.Index(
         id: index.id, name: names.take(index.name, number: Int(index.id.rawValue)), columns: places,
         isOrdered: zip(places, prefixes).allSatisfy { columns[$0]?.isOrdered == true && $1 == nil }, prefixes: prefixes)
@@ -86,7 +80,7 @@ struct TableLayout {
   }
 
   /// The places of an index's columns, each once.
-  private func places(of index: IndexDefinition) throws(SQLError) -> [Int] {
+  private mutating func places(of index: IndexDefinition) throws(SQLError) -> [Int] {
     guard index.options.isOrdered else {
       throw refusal(of: index, "InnoDB has no \(index.options.method) indexes", "Leave the index out")
     }
@@ -98,6 +92,7 @@ struct TableLayout {
       }
       let place = columns.count - table.attributeCount + table.attributeNumber(ofColumn: part.column) - 1
       let column = table.columns[part.column - 1]
+      if case .text(let length, let order) = form(place) { columns[place]?.form = .text(length: length, order.indexed) }
       let agreement = column.type.sqliteKeyFunction == nil ? form(place).order?.agreement ?? .order : .none
       guard agreement == .order || agreement == .equality && !index.isRowKey else {
         let kind = column.type.folding.map { "collation \($0.name)" } ?? "type \(column.type.displayName)"
@@ -115,9 +110,24 @@ struct TableLayout {
     return places
   }
 
-  /// The bytes that each column gets in one key. Sixteen numbers never need more than their shares.
-  private func keyShares(_ places: [Int], needs: [Int]) -> [Int] {
-    InnoDBLimits.shares(of: InnoDBLimits.keyBytes, needs: needs)
+  /// The characters that an index has of each column; nil: all. Numbers always fit, since none needs a sixteenth of a key.
+  private func prefixes(_ places: [Int]) -> [Int?] {
+    let needs = places.map { form($0).mostBytes.flatMap { $0 <= InnoDBLimits.keyBytes ? $0 : nil } ?? Self.prefixBytes }
+    return zip(places, InnoDBLimits.shares(of: InnoDBLimits.keyBytes, needs: needs)).map { place, bytes in
+      bytes == form(place).mostBytes ? nil : form(place).characterBytes.map { bytes / $0 }
+    }
+  }
+
+  private func checkPrefixes(of index: IndexDefinition, _ places: [Int]) throws(SQLError) {
+    for (place, prefix) in zip(places, prefixes(places)) {
+      guard let prefix, let column = columns[place], let order = column.form.order, !order.allowsPrefixes else {
+        continue
+      }
+      throw refusal(
+        of: index,
+        "it has room for only a prefix of column \"\(column.name)\", and would then miss rows in \(order.name)",
+        "Declare the column as varchar(\(prefix)), give it the collation utf8mb4_general_ci")
+    }
   }
 
   /// Turns the widest VARCHAR and VARBINARY columns into long ones until every row fits.
@@ -143,30 +153,6 @@ struct TableLayout {
         "a row can need \(inPage) bytes in its page, and InnoDB has room for \(InnoDBLimits.pageRowBytes)",
         "Split the table")
     }
-  }
-
-  /// Chooses how much of each column the indexes have. An update writes that much twice into one undo record, beside the former row.
-  private mutating func fitIndexes() throws(SQLError) {
-    let indexed = Set(secondary.flatMap(\.places)).sorted()
-    for place in indexed {
-      indexedBytes[place] = form(place).mostBytes.flatMap { $0 <= InnoDBLimits.keyBytes ? $0 : nil } ?? Self.prefixBytes
-    }
-    let present = columns.indices.filter { columns[$0] != nil }
-    let wholeRow = present.reduce(0) { $0 + (form($1).mostBytes ?? InnoDBLimits.pageRowBytes) }
-    let overflowing = indexed.filter {
-      wholeRow > InnoDBLimits.pageRowBytes - 2 * present.count && !key.contains($0)
-        && InnoDBLimits.canOverflow(form($0))
-    }
-    // Each value in the record has its column's number and its length.
-    let others = Set(indexed + key).subtracting(overflowing).reduce(0) { $0 + (form($1).mostBytes ?? 0) + 4 }
-    let room =
-      InnoDBLimits.undoBytes - min(wholeRow, InnoDBLimits.pageRowBytes) - 4 * present.count - others - 64
-      * overflowing.count
-    let shares = InnoDBLimits.shares(of: room / 2, needs: overflowing.map { indexedBytes[$0] ?? 0 })
-    guard room >= 0, shares.allSatisfy({ $0 >= 32 }) else {
-      throw refusal("its indexes have too many wide columns for InnoDB's undo log", "Drop an index")
-    }
-    for (place, bytes) in zip(overflowing, shares) { indexedBytes[place] = bytes }
   }
 
   private func refusal(of index: IndexDefinition? = nil, _ reason: String, _ advice: String) -> SQLError {

@@ -5,37 +5,48 @@ struct TextOrder: Sendable, Equatable {
   enum Agreement: Sendable { case none, equality, order }
 
   /// The collation's name in MySQL.
-  let name: String
-  let agreement: Agreement
+  private(set) var name = Self.binaryName
+  private(set) var agreement = Agreement.order
+  private(set) var repertoire = Repertoire.unicode
   /// The tablet's collation; nil if it compares bytes.
   private let folding: TextCollation?
 
-  static let binary = TextOrder(name: "utf8mb4_0900_bin", agreement: .order, folding: nil)
-
-  private init(name: String, agreement: Agreement, folding: TextCollation?) {
-    (self.name, self.agreement, self.folding) = (name, agreement, folding)
-  }
+  static let binaryName = "utf8mb4_0900_bin"
+  private static let unicode9Name = "utf8mb4_0900_ai_ci"
 
   init(_ type: SQLType) {
-    if type.sqliteCollation == nil {
-      self = .binary
-    } else if type.sqliteCollation == "RTRIM" {
+    folding = type.folding
+    if type.sqliteCollation == "RTRIM" {
       // SQLite cuts trailing blanks off and MySQL adds them, so `a\t` sorts on different sides of `a`.
-      self.init(name: "utf8mb4_bin", agreement: .equality, folding: nil)
-    } else if let folding = type.folding, let name = Self.twins[folding] {
-      self.init(name: name, agreement: .order, folding: folding)
-    } else {
-      self.init(name: Self.binary.name, agreement: .none, folding: type.folding)
+      (name, agreement) = ("utf8mb4_bin", .equality)
+    } else if let twin = folding.flatMap(Self.twin) {
+      (name, repertoire) = (twin, twin.hasPrefix("latin1") ? .latin1 : .unicode)
+    } else if type.sqliteCollation != nil {
+      (name, agreement) = (folding?.name == Self.unicode9Name ? Self.unicode9Name : name, .none)
     }
   }
 
-  /// MySQL's collations that order all texts as Kunlog's do.
-  private static let twins: [TextCollation: String] = [.general: "utf8mb4_general_ci", .padded: "utf8mb4_bin"]
+  /// MySQL's collation that orders all texts of its character set as Kunlog's does.
+  private static func twin(of folding: TextCollation) -> String? {
+    if folding == .padded { return "utf8mb4_bin" }
+    if folding == .latin1 || folding.name == "latin1_general_cs" { return folding.name }
+    // Only the revisions pad texts as MySQL does, and only MariaDB has UCA 14.
+    return folding == folding.former || folding.name.contains("1400") ? nil : folding.former.name
+  }
 
-  var characterBytes: Int { 4 }
+  /// For a column of an index. It gives up some characters if that makes the order exact.
+  var indexed: TextOrder {
+    var order = self
+    if name == Self.unicode9Name { (order.agreement, order.repertoire) = (.order, .unicode9) }
+    return order
+  }
 
-  /// Whether equal texts have equal prefixes. Otherwise an index on a prefix would miss rows.
-  var allowsPrefixes: Bool { true }
+  var characterBytes: Int { repertoire == .latin1 ? 1 : 4 }
+
+  /// Whether equal texts have equal prefixes. Where `ß` equals `ss`, an index on a prefix would miss rows.
+  var allowsPrefixes: Bool {
+    folding == nil || folding == .general || folding == .padded || repertoire == .latin1 && name != "latin1_german2_ci"
+  }
 
   /// The tablet's order of two texts, unless `agreement` is `none`.
   func compare(_ left: String, _ right: String) -> Int {

@@ -1,0 +1,57 @@
+import SQLTypes
+
+/// The characters that a text column accepts.
+enum Repertoire: Sendable {
+  case unicode
+  case latin1
+  /// Those that Kunlog's `utf8mb4_0900_ai_ci` orders as MySQL's does. Kunlog has the weights of Unicode 14, and MySQL those of 9.
+  case unicode9
+
+  /// The first character that it lacks.
+  func firstMissing(in text: String) -> Unicode.Scalar? {
+    switch self {
+    case .unicode: nil
+    case .latin1:
+      text.unicodeScalars.first { !($0.isASCII || (0xA0...0xFF).contains($0.value) || Latin1Text.upper.contains($0)) }
+    case .unicode9: text.unicodeScalars.first(where: Self.weighsOtherwise)
+    }
+  }
+
+  private static func weighsOtherwise(_ scalar: Unicode.Scalar) -> Bool {
+    guard scalar.value >= otherWeights[0].lowerBound else { return false }
+    var (low, high) = (0, otherWeights.count)
+    while high - low > 1 {
+      let middle = (low + high) / 2
+      if otherWeights[middle].lowerBound <= scalar.value { low = middle } else { high = middle }
+    }
+    return otherWeights[low].contains(scalar.value)
+  }
+
+  /// Characters that came or moved after Unicode 9, Hangul syllables, and the planes from 2 on. Stored rows depend on the list.
+  private static let otherWeights: [ClosedRange<UInt32>] = """
+     560 588 5EF 61D 675-678 7FD-7FF 860-86A 870-88E 890-891 898-89F 8B5 8BE-8D3 9FC-9FE A76 AFA-AFF B55 C04 C3C C5D
+    C77 C84 CDD D00 D04 D3B-D3C D81 E86 E89 E8C E8E-E93 E98 EA0 EA8-EA9 EAC EBA 1086 166D 170D 1715 171F 180F 1878
+    1ABF-1ACE 1B4C 1B7D-1B7E 1C90-1CBA 1CBD-1CBF 1CF7 1CFA 1D98 1DE3 1DF6-1DFA 20BF-20C0 23FF 2B97 2BBA-2BBC 2BC9
+    2BD2-2BEB 2BF0-2BFF 2C2F 2C5F 2E45-2E5D 312E-312F 31AC 31BB-31BF 32FF 4DB6-4DBF 9FD6-9FFF A75A-A75B A7AF
+    A7B8-A7CA A7D0-A7D1 A7D3 A7D5-A7D9 A7F2-A7F6 A82C A8FE-A8FF A9B5 AB66-AB6B AC00-D7AF FBC2 FBDD FD40-FD4F FDCF
+    FDFE-FDFF 1019C 1032D-1032F 10570-1057A 1057C-1058A 1058C-10592 10594-10595 10597-105A1 105A3-105B1 105B3-105B9
+    105BB-105BC 10780-10785 10787-107B0 107B2-107BA 10A32-10A35 10A48 10D00-10D27 10D30-10D39 10E80-10EA9
+    10EAB-10EAD 10EB0-10EB1 10F00-10F27 10F30-10F59 10F70-10F89 10FB0-10FCB 10FE0-10FF6 11070-11075 110C2 110CD
+    11144-11147 111C9 111CE-111CF 1133B 1145A 1145E-11461 116B8-116B9 1171A 11740-11746 11800-1183B 11900-11906
+    11909 1190C-11913 11915-11916 11918-11935 11937-11938 1193B-11946 11950-11959 119A0-119A7 119AA-119D7
+    119DA-119E4 11A00-11A47 11A50-11AA2 11AB0-11ABF 11D00-11D06 11D08-11D09 11D0B-11D36 11D3A 11D3C-11D3D
+    11D3F-11D47 11D50-11D59 11D60-11D65 11D67-11D68 11D6A-11D8E 11D90-11D91 11D93-11D98 11DA0-11DA9 11EE0-11EF8
+    11FB0 11FC0-11FF1 11FFF 12F90-12FF2 13430-13438 16A70-16ABE 16AC0-16AC9 16E40-16E9A 16F45-16F4A 16F4F
+    16F7F-16F87 16FE1-16FE4 16FF0-16FF1 18B00-18D7F 1AFF0-1AFF3 1AFF5-1AFFB 1AFFD-1AFFE 1B001-1B122 1B150-1B152
+    1B164-1B167 1B170-1B2FF 1CF00-1CF2D 1CF30-1CF46 1CF50-1CFC3 1D1E9-1D1EA 1D2E0-1D2F3 1D372-1D378 1DF00-1DF1E
+    1E100-1E12C 1E130-1E13D 1E140-1E149 1E14E-1E14F 1E290-1E2AE 1E2C0-1E2F9 1E2FF 1E7E0-1E7E6 1E7E8-1E7EB
+    1E7ED-1E7EE 1E7F0-1E7FE 1E94B 1EC71-1ECB4 1ED01-1ED3D 1F10D-1F10F 1F12F 1F16C-1F16F 1F1AD 1F260-1F265
+    1F6D3-1F6D7 1F6DD-1F6DF 1F6F7-1F6FC 1F7D5-1F7D8 1F7E0-1F7EB 1F7F0 1F8B0-1F8B1 1F900-1F90F 1F91F 1F928-1F92F
+    1F931-1F932 1F93F 1F94C-1F94F 1F95F-1F97F 1F992-1F9BF 1F9C1-1FA53 1FA60-1FA6D 1FA70-1FA74 1FA78-1FA7C
+    1FA80-1FA86 1FA90-1FAAC 1FAB0-1FABA 1FAC0-1FAC5 1FAD0-1FAD9 1FAE0-1FAE7 1FAF0-1FAF6 1FB00-1FB92 1FB94-1FBCA
+    1FBF0-1FBF9 20000-10FFFF
+    """.split(whereSeparator: \.isWhitespace).map { word in
+      let ends = word.split(separator: "-").compactMap { UInt32($0, radix: 16) }
+      return ends[0]...ends[ends.count - 1]
+    }
+}
