@@ -128,6 +128,7 @@ let package = Package(
           "RPC", ["BinaryCoding", "EventLoop", "CNGHTTP2", "Metrics", "ProtocolGRPC", "WireFormat", protobuf, logging]),
         target("ProtocolGRPC", [protobuf], unoptimized),
         target("Metrics"),
+        target("MySQLClient", ["CMariaDB"]),
         target("Monitoring", ["EventLoop", "Metrics", logging], unoptimized),
         .systemLibrary(name: "CLibUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
@@ -135,6 +136,7 @@ let package = Package(
         .systemLibrary(name: "CZstd", providers: [.apt(["libzstd-dev"])]),
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         .systemLibrary(name: "CNGHTTP2", pkgConfig: "libnghttp2", providers: [.apt(["libnghttp2-dev"])]),
+        .systemLibrary(name: "CMariaDB", pkgConfig: "libmariadb", providers: [.apt(["libmariadb-dev"])]),
         tests("EventLoopTests", ["EventLoop"]),
         tests("MetricsTests", ["Metrics"]),
         tests("MonitoringTests", ["EventLoop", "Metrics", "Monitoring", logging]),
@@ -598,7 +600,7 @@ let package = Package(
         target(
           "Imports",
           [
-            "CLibPQ", "CMariaDB", "CZlib", "CZstd", "EventLoop", "Metadata", "MetadataClient", "Metrics",
+            "CLibPQ", "CZlib", "CZstd", "EventLoop", "Metadata", "MetadataClient", "Metrics", "MySQLClient",
             "MySQLParser", "MySQLValues", "OperationsWire", "SQLParser", "SQLTree",
             "ProtocolOperations", "RPC",
             "SQLTypes", "StreamFormats",
@@ -613,7 +615,6 @@ let package = Package(
         target("ProtocolOperations", [protobuf], unoptimized),
         .target(name: "CConsolePages", exclude: ["Pages"], cSettings: [.disableWarning("c23-extensions")]),
         .systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])]),
-        .systemLibrary(name: "CMariaDB", pkgConfig: "libmariadb", providers: [.apt(["libmariadb-dev"])]),
         tests("ClusterTests", exclude: ["Clients", "Clusters", "Releases"]),
         tests("ImportsTests", ["Imports", "MySQLValues", "SQLTree"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),

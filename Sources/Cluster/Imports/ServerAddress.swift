@@ -1,5 +1,6 @@
 import Glibc
 import Metadata
+import MySQLClient
 import SQLTypes
 
 /// A database on a server: `mysql://USER@HOST:PORT/DATABASE` or `postgresql://…`.
@@ -47,33 +48,13 @@ package struct ServerAddress: Sendable, Equatable {
       server.first ?? ":" != ":"
     else { throw form }
     self.init(
-      dialect, user: Self.decoded(rest[..<at]), password: "",
+      dialect, user: MySQLAddress.percentDecoded(rest[..<at]), password: "",
       host: server[..<(colon ?? server.endIndex)].filter { $0 != "[" && $0 != "]" }, port: port,
-      database: Self.decoded(database))
+      database: MySQLAddress.percentDecoded(database))
     isSource = true
-    for option in path.dropFirst().flatMap({ $0.split(separator: "&" as Character) }) {
-      let (name, value) = (option.prefix { $0 != "=" }, Self.decoded(option.drop { $0 != "=" }.dropFirst()))
-      guard
-        name == "sslrootcert" || name == "sslmode" && ["disable", "prefer", "require", "verify-full"].contains(value)
-      else {
-        throw ImportFailure(
-          "the URL's option \(option) is not known: there are sslrootcert, and sslmode disable, prefer, require or verify-full"
-        )
-      }
-      options[String(name)] = value
+    do { options = try MySQLAddress.options(path.dropFirst().joined(separator: "&")[...]) } catch {
+      throw ImportFailure(error.description)
     }
-  }
-
-  private static func decoded(_ text: Substring) -> String {
-    var (rest, bytes) = (ArraySlice(text.utf8), [UInt8]())
-    while let byte = rest.popFirst() {
-      let code =
-        byte == UInt8(ascii: "%") && rest.count >= 2
-        ? UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) : nil
-      bytes.append(code ?? byte)
-      if code != nil { rest.removeFirst(2) }
-    }
-    return String(decoding: bytes, as: UTF8.self)
   }
 
   /// With the password from the first line of a file, or else from the environment.

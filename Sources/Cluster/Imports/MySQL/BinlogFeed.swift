@@ -11,7 +11,7 @@ final class BinlogFeed: ChangeFeed {
     (file.split(separator: ".").last.flatMap { UInt64($0) } ?? 0) << 32 | offset
   }
 
-  private let connection: MySQLConnection
+  private let connection: MySQLImportConnection
   private let source: any SQLSession
   private let address: ServerAddress
   private let tables: [ImportedTable]
@@ -69,7 +69,7 @@ final class BinlogFeed: ChangeFeed {
         ]
       ) { first, _ in first },
       hasChecksums: checksum != "NONE")
-    connection = try MySQLConnection(address, database.sockets, silenceSeconds: 30)
+    connection = try MySQLImportConnection(address, database.sockets, silenceSeconds: 30)
     // The heartbeat is in nanoseconds. The capability asks MariaDB for its own events.
     let settings = ["master", "source"].map {
       "@\($0)_binlog_checksum = '\(checksum)', @\($0)_heartbeat_period = 20000000, "

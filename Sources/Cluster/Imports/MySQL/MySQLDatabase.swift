@@ -16,7 +16,7 @@ final class MySQLDatabase: Database {
 
   let address: ServerAddress
   let sockets: Sockets
-  let connection: MySQLConnection
+  let connection: MySQLImportConnection
   /// Of the tables' present names.
   private var suffix = ""
   /// If it is set, rows are read there.
@@ -26,7 +26,7 @@ final class MySQLDatabase: Database {
   var isMariaDB: Bool { version.contains("MariaDB") }
 
   init(_ address: ServerAddress, _ sockets: Sockets) throws {
-    (self.address, self.sockets, connection) = (address, sockets, try MySQLConnection(address, sockets))
+    (self.address, self.sockets, connection) = (address, sockets, try MySQLImportConnection(address, sockets))
     // Without a strict mode, zero dates and the empty label of an ENUM can be written. Warnings are counted instead.
     try run(
       "SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', lock_wait_timeout = 1, net_write_timeout = 3600, "
