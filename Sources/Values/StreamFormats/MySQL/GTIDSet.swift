@@ -17,6 +17,8 @@ package struct GTIDSet: Sendable, Equatable {
   /// MySQL's: ascending, with gaps between them.
   private var sources: [[UInt8]: [ClosedRange<UInt64>]] = [:]
 
+  package init() {}
+
   /// nil for an empty set, and for one with MySQL's tags.
   package init?(_ text: some StringProtocol) {
     for item in text.split(whereSeparator: { $0 == "," || $0.isWhitespace }) {
@@ -102,4 +104,23 @@ package struct GTIDSet: Sendable, Equatable {
         ranges.allSatisfy { range in sources[source]?.contains { range.clamped(to: $0) == range } ?? false }
       }
   }
+
+  /// The transactions of both sets of MySQL.
+  package func union(_ other: GTIDSet) -> GTIDSet {
+    var result = self
+    for (source, ranges) in other.sources {
+      for range in ranges { result.insert(range, of: source) }
+    }
+    return result
+  }
+
+  /// The transactions that began on one MySQL server.
+  package func part(of source: [UInt8]) -> GTIDSet {
+    var result = GTIDSet()
+    result.sources[source] = sources[source]
+    return result
+  }
+
+  /// The number of MySQL's transactions.
+  package var count: UInt64 { sources.values.joined().reduce(0) { $0 &+ ($1.upperBound - $1.lowerBound) &+ 1 } }
 }
