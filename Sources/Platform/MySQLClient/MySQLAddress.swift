@@ -96,7 +96,7 @@ package struct MySQLAddress: Sendable, Equatable, CustomStringConvertible {
   /// The `sslmode` in effect. By default, a connection uses TLS if it leaves the machine and the server offers it.
   package var sslMode: String { options["sslmode"] ?? (isLoopback ? "disable" : "prefer") }
 
-  private var isLoopback: Bool {
+  package var isLoopback: Bool {
     host == "localhost" || host == "::1" || host.hasPrefix("127.") && host.allSatisfy { $0 == "." || $0.isNumber }
   }
 }

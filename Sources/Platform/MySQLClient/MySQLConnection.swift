@@ -85,6 +85,8 @@ package final class MySQLConnection: @unchecked Sendable {
   /// The session's number on the server, as KILL takes it.
   package var sessionID: UInt64 { UInt64(mysql_thread_id(handle)) }
 
+  package var usesTLS: Bool { mysql_get_ssl_cipher(handle) != nil }
+
   /// The number of warnings of the last statement.
   package var warningCount: Int { Int(mysql_warning_count(handle)) }
 
