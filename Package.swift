@@ -322,6 +322,14 @@ let package = Package(
             "MetadataWire", protobuf,
           ]),
         target("ProtocolStorage", [protobuf]),
+        target("MySQLFailover", ["Metadata", "StreamFormats"], unoptimized),
+        target(
+          "MySQLServers",
+          ["EventLoop", "Metadata", "MySQLClient", "MySQLFailover", "ProtocolStorage", "StreamFormats", logging],
+          unoptimized),
+        tests(
+          "MySQLFailoverTests",
+          ["Metadata", "MySQLClient", "MySQLFailover", "MySQLServers", "StreamFormats", "TestChance"]),
         tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite", "StorageWire"]),
         tests(
           "StorageNodeTests",
@@ -595,7 +603,7 @@ let package = Package(
           "ClusterManager",
           [
             "AccessControl", "Coordination", "Metadata", "MetadataClient", "Metrics", "EventLoop", "RPC", "StorageWire",
-            "ProtocolOperations", "ProtocolStorage", "Imports", "OperationsWire", logging,
+            "ProtocolOperations", "ProtocolStorage", "Imports", "MySQLFailover", "OperationsWire", logging,
           ], unoptimized),
         target(
           "Imports",

@@ -55,6 +55,7 @@ package final class ManagerNode {
   private var rebalancer: Rebalancer!
   private let mirrors: MirrorKeeper
   private lazy var automaticMirrors = AutomaticMirrorKeeper(client: client) { [self] in channel(to: $0) }
+  private lazy var primaries = PrimaryElections(client: client) { [self] in channel(to: $0) }
   private let imports: ImportRunner
   private var keeper: ReplicaKeeper!
   private var verification: BackgroundVerification!
@@ -84,6 +85,7 @@ package final class ManagerNode {
     election.onChange = { [weak self] epoch in
       self?.migrations.act(in: epoch)
       self?.imports.act(in: epoch)
+      self?.primaries.epoch = epoch
     }
     resolver = TransactionResolver(
       client: client,
@@ -100,6 +102,7 @@ package final class ManagerNode {
     try server.start()
     client.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
     client.start()
+    primaries.start()
     electionTimer = LoopTimer(everyMilliseconds: Self.electionMilliseconds) { [weak self] in
       guard let self, !self.isElecting, self.election.epoch == nil else { return }
       self.isElecting = true
@@ -144,6 +147,7 @@ package final class ManagerNode {
     electionTimer?.cancel()
     migrations.stop()
     imports.stop()
+    primaries.stop()
     keeper.stop()
     rebalancer.stop()
     verification.stop()
@@ -178,6 +182,7 @@ package final class ManagerNode {
     imports.addMetrics(to: &set)
     rebalancer.addMetrics(to: &set)
     keeper.addMetrics(to: &set)
+    primaries.addMetrics(to: &set)
     verification.addMetrics(to: &set)
     set.counter("kunlog_manager_probes_total", "Health checks of all nodes by this manager.", probes)
     set.add(client.metrics)
