@@ -316,6 +316,16 @@ let package = Package(
             logging, protobuf,
           ]),
         target(
+          "MySQLStore",
+          ["Metadata", "MySQLClient", "MySQLTables", "Replica", "SQLTypes", "StorageEngine", "StorageNode", "TabletSQL"],
+          optimizedForSize),
+        target(
+          "Wrapper",
+          [
+            "EventLoop", "Metadata", "MySQLClient", "MySQLServers", "MySQLStore", "Replica", "SQLTypes", "SQLiteEngine",
+            "StorageEngine", "StorageNode", logging,
+          ], unspecialized),
+        target(
           "StorageWire",
           [
             "Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", "WireFormat",

@@ -19,6 +19,8 @@ package enum ReplicaError: Error, Sendable, Equatable, CustomStringConvertible {
   case compacted(firstIndex: UInt64)
   /// The membership change or leadership transfer was refused.
   case refused(Refusal)
+  /// The store of the state does not take the proposal, for this reason; nothing was done.
+  case rejected(String)
   /// The replica was stopped; pending proposals may or may not be committed later.
   case stopped
   /// The replica ended because its disk or its state machine failed.
@@ -36,6 +38,7 @@ package enum ReplicaError: Error, Sendable, Equatable, CustomStringConvertible {
     case .timedOut: return "no majority of the group answered in time"
     case .compacted(let first): return "the log begins at entry \(first)"
     case .refused(let reason): return "declined: \(reason)"
+    case .rejected(let reason): return reason
     case .stopped: return "the replica is stopped"
     case .failed(let reason): return "the replica has failed: \(reason)"
     }

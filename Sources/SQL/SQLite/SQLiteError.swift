@@ -103,10 +103,10 @@ package struct SQLiteError: Error, Sendable, Equatable, CustomStringConvertible 
 
 /// Encodes a function's error as text, because SQLite passes on only a message. The fields are separated by a control
 /// character that SQLite's own messages never contain.
-enum SQLErrorText {
+package enum SQLErrorText {
   private static let mark = "\u{1}"
 
-  static func encode(_ error: SQLError) -> String {
+  package static func encode(_ error: SQLError) -> String {
     // A message may quote values that contain the mark. A zero byte would end the C string.
     let fields = [
       error.sqlState.rawValue, error.message, error.cause?.rawValue, error.detail, error.hint, error.schema,

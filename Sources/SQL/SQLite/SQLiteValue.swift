@@ -73,7 +73,7 @@ extension StoredValue {
   }
 
   /// Makes the value the result of a function's call.
-  func setResult(of context: OpaquePointer) {
+  package func setResult(of context: OpaquePointer) {
     switch self {
     case .null: sqlite3_result_null(context)
     case .integer(let value): sqlite3_result_int64(context, value)

@@ -28,6 +28,8 @@ package struct SQLiteEngineConfiguration: Sendable {
   /// Space that is kept free: enough to apply what is already logged when the disk fills up, including entries that free
   /// space.
   package var reserveBytes = 16 << 20
+  /// Whether the committed rows are in a `RowStore`: see `StoredTablets`.
+  package var hasRowStore = false
   /// Throws if the kernel has lost writes to a file, see `WriteBack.check`.
   package var checkWriteBack: @Sendable (String) throws(FileError) -> Void = { (path) throws(FileError) in
     try WriteBack.check(path)
@@ -69,6 +71,8 @@ package final class SQLiteEngine: StorageEngine {
   package internal(set) var tablets: [TabletID: TabletSummary] = [:]
   package internal(set) var highestIndex: UInt64 = 0
   let history: ShardHistory
+  var rowStore: (any RowStore)?
+  var storedTablets: StoredTablets? { rowStore.map { StoredTablets(self, $0) } }
   /// Held while a SERIALIZABLE transaction is checked.
   let serializing = SerialGate()
   /// When each tablet last changed, on the loop's clock. Tablets that the kernel has written back since are removed.
@@ -108,7 +112,7 @@ package final class SQLiteEngine: StorageEngine {
     let closer = WorkerThread(name: "closer")
     spill = SpillStore(directory: directory.path, thresholdBytes: configuration.changeMemoryBytes, closer: closer)
     workers = WorkerPool(count: configuration.workers)
-    maker = TabletMaker(directory)
+    maker = TabletMaker(directory, hasOverlays: configuration.hasRowStore)
     let directory = directory
     pool = ConnectionPool(
       workers: workers, maximumIdle: configuration.maximumIdleConnections,
@@ -154,9 +158,9 @@ package final class SQLiteEngine: StorageEngine {
   }
 
   package func checkpoint(at index: UInt64, nodeState: [UInt8]) async throws(SQLError) {
+    let (directory, state) = (directory, EngineState(index: index, nodeState: nodeState))
+    if let storedTablets { return try await storedTablets.checkpoint(state) }
     try await checkWriteBack()
-    let directory = directory
-    let state = EngineState(index: index, nodeState: nodeState)
     try await onWorker { () throws(FileError) in try directory.writeCheckpoint(state) }
   }
 
@@ -176,7 +180,8 @@ package final class SQLiteEngine: StorageEngine {
   }
 
   package func statistics() async -> EngineStatistics {
-    let (sizes, total) = await tabletSizes.measure(Array(tablets.keys), changedAt: changedAt, in: directory, workers)
+    var (sizes, total) = await tabletSizes.measure(Array(tablets.keys), changedAt: changedAt, in: directory, workers)
+    if let stored = rowStore?.sizes { (sizes, total) = (stored, stored.values.reduce(0, +)) }
     return EngineStatistics(
       tablets: tablets.count, sizeBytes: total, openTransactions: transactions.count, sizes: sizes)
   }

@@ -138,7 +138,9 @@ package protocol StorageEngine: AnyObject {
   /// Sets the fenced tablets. All others are open to transactions.
   func setFences(_ tablets: Set<TabletID>)
   /// A snapshot of the tablet's present rows.
-  func readRows(of tablet: TabletID) async throws(SQLError) -> any TabletRows
+  ///
+  /// - Parameter clearsDropped: dropped columns are NULL. Otherwise they may still have their values.
+  func readRows(of tablet: TabletID, clearsDropped: Bool) async throws(SQLError) -> any TabletRows
 
   // Applying the shard's log, at every replica.
 
@@ -209,6 +211,10 @@ package protocol StorageEngine: AnyObject {
 }
 
 extension StorageEngine {
+  package func readRows(of tablet: TabletID) async throws(SQLError) -> any TabletRows {
+    try await readRows(of: tablet, clearsDropped: false)
+  }
+
   package func changes(of id: TransactionName) async throws(SQLError) -> [TabletChangeset] {
     try await changes(of: id, isAlone: true)
   }

@@ -24,6 +24,8 @@ package final class StorageNode {
   private(set) var service: StorageService?
   /// Called once if the replica cannot go on, for instance because its disk has failed. The process should end.
   package var onFailure: (@LoopActor (String) -> Void)?
+  /// Adds to the answers of `Status`. Set it before the start.
+  package var completeStatus: (@LoopActor (inout Kunlog_Storage_V1_StatusResponse) -> Void)?
   private var members: ShardMembers?
   private var shadows: ShadowKeeper?
   private(set) var space: SpaceKeeper?
@@ -57,69 +59,83 @@ package final class StorageNode {
 
   /// Opens the log and the tablets and begins to serve. Throws if the directory is in use, unreadable, or belongs to
   /// another cluster, shard or node.
-  package func start() async throws(StorageNodeError) {
+  package func start() async throws(StorageNodeError) { try await withMachine(joinRaftGroup) }
+
+  /// The same on another log than Raft's. Its owner stops it before this node.
+  package func start(on makeLog: (ShardStateMachine) -> any ShardLog) async throws(StorageNodeError) {
+    try await withMachine { machine in
+      _ = assemble(machine, makeLog(machine), fullsync: nil)
+      // Only a Raft group keeps files that could be compacted.
+      server.handle(StorageMethods.vacuum) { _, _ in Kunlog_Storage_V1_VacuumResponse() }
+      try server.start()
+    }
+  }
+
+  private func withMachine(_ serve: (ShardStateMachine) async throws -> Void) async throws(StorageNodeError) {
+    engine.onFull = { [weak self] in self?.spaceChanged($0) }
+    engine.onSetAside = { [logger] in
+      logger.critical("tablet \($0) is set aside: logged changes conflict with its rows. Run kunlog table recover")
+    }
     do {
       try FileSystem.createDirectory(configuration.dataDirectory)
       directoryLock = try DirectoryLock(configuration.dataDirectory)
-      try await open()
+      let opened = try await engine.open()
+      try await serve(
+        ShardStateMachine(engine: engine, opened: opened, nodeID: configuration.nodeID.rawValue, logger: logger))
     } catch {
       directoryLock = nil
       throw StorageNodeError("\(error)")
     }
   }
 
-  private func open() async throws {
-    engine.onFull = { [weak self] in self?.spaceChanged($0) }
-    engine.onSetAside = { [logger] in
-      logger.critical("tablet \($0) is set aside: logged changes conflict with its rows. Run kunlog table recover")
-    }
-    let opened = try await engine.open()
-    let machine = try ShardStateMachine(
-      engine: engine, opened: opened, nodeID: configuration.nodeID.rawValue, logger: logger)
-    let replica = Replica(
-      configuration: configuration.replica, machine: machine, server: server, tls: configuration.tls)
+  /// Makes the parts that are the same on any log.
+  private func assemble(_ machine: ShardStateMachine, _ log: any ShardLog, fullsync: FullsyncGate?)
+    -> (StorageService, ShadowKeeper)
+  {
     let reconciler = SchemaReconciler(
       feed: feed, machine: machine, shardID: configuration.shardID, logger: logger,
-      propose: { (payload) async throws(ReplicaError) in try await replica.propose(payload) })
+      propose: { (payload) async throws(ReplicaError) in try await log.propose(payload) })
     let service = StorageService(
-      configuration: configuration, feed: feed, machine: machine, replica: replica, reconciler: reconciler,
-      logger: logger)
+      configuration: configuration, feed: feed, machine: machine, replica: log, fullsync: fullsync,
+      reconciler: reconciler, logger: logger)
     let shadows = ShadowKeeper(
       feed: feed, machine: machine, reconciler: reconciler, shardID: configuration.shardID, logger: logger,
-      propose: { (payload) async throws(ReplicaError) in try await replica.propose(payload) })
-    let members = try ShardMembers(configuration, replica: replica, feed: feed)
-    members.register(at: server, service)
-    members.onRemoval = { [weak self] reason in
-      self?.isRemoved = true
-      self?.onFailure?(reason)
-    }
-    members.onFailure = { [weak self] in self?.onFailure?($0) }
+      propose: { (payload) async throws(ReplicaError) in try await log.propose(payload) })
     machine.onLeadership = { [weak self] isLeader in
-      if isLeader { members.record() }
+      if isLeader { self?.members?.record() }
       reconciler.leadershipChanged(isLeader)
       shadows.leadershipChanged()
       service.leadershipChanged(isLeader)
       self?.server.health.set(StorageMethods.service, isLeader ? .serving : .notServing)
       self?.logger.info(isLeader ? "leads the shard" : "no longer leads the shard")
     }
-    replica.onFailure = { [weak self] error in self?.onFailure?("\(error)") }
-    machine.onFailure = { [weak self] in self?.onFailure?($0) }
-    let space = SpaceKeeper(service, shadows, logger: logger)
-    space.register(on: server)
-    service.register(on: server)
-    BackupSource(service).register(on: server)
-    TabletService(service, logger: logger).register(on: server)
-    server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }
     machine.knownMetadataIndex = { [feed] in feed.index }
     machine.featureLevel = { [feed] in feed.image.featureLevel }
+    if let completeStatus { service.completeStatus = completeStatus }
+    service.register(on: server)
+    server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }
     server.handle(BackupMethods.readOutcomes) { [service] request, _ in try await service.outcomes(request) }
     server.addDescriptors(ProtocolStorageDescriptors.fileDescriptorSet)
-    self.machine = machine
-    self.replica = replica
-    self.service = service
-    self.members = members
-    self.shadows = shadows
-    self.space = space
+    (self.machine, self.service, self.shadows) = (machine, service, shadows)
+    return (service, shadows)
+  }
+
+  private func joinRaftGroup(_ machine: ShardStateMachine) async throws {
+    let replica = Replica(
+      configuration: configuration.replica, machine: machine, server: server, tls: configuration.tls)
+    let (service, shadows) = assemble(
+      machine, replica, fullsync: FullsyncGate(configuration.shardID, feed: feed, replica: replica))
+    let members = try ShardMembers(configuration, replica: replica, feed: feed)
+    members.register(at: server, service)
+    members.onRemoval = { [weak self] in self?.noteRemoval($0) }
+    members.onFailure = { [weak self] in self?.onFailure?($0) }
+    replica.onFailure = { [weak self] error in self?.onFailure?("\(error)") }
+    machine.onFailure = { [weak self] in self?.onFailure?($0) }
+    let space = SpaceKeeper(service, replica, shadows, logger: logger)
+    space.register(on: server)
+    BackupSource(service).register(on: server)
+    TabletService(service, replica, logger: logger).register(on: server)
+    (self.replica, self.members, self.space) = (replica, members, space)
     do {
       // Start the replica first: it registers its service, which other members need as soon as the server listens.
       try await replica.start()
@@ -142,6 +158,12 @@ package final class StorageNode {
     }
     members.begin()
     space.start()
+  }
+
+  /// Ends the node, because it or its shard was removed from the cluster.
+  package func noteRemoval(_ reason: String) {
+    isRemoved = true
+    onFailure?(reason)
   }
 
   /// A replica that cannot apply the log must not lead.

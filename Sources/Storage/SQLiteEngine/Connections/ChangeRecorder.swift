@@ -122,6 +122,13 @@ final class ChangeRecorder {
     changes.reset(header)
   }
 
+  /// Forgets what a statement has done that is about to run again.
+  func restart() {
+    let notesProposals = proposedRows != nil
+    reset()
+    if notesProposals { noteProposedRows() }
+  }
+
   /// Takes the changes; empty if there are none.
   func takeChangeset() -> LargeBytes { changes.take(header) }
 

@@ -89,7 +89,7 @@ final class ConnectionPool {
     if purpose == .writer, openForks.count >= Self.maximumOpenForks { openForks[0].commit() }
     let key = Key(purpose: purpose, tablet: forks[0].tablet, schemas: ForkSchemas(forks))
     guard let connection = takeIdle(key) ?? takeFromOpenFork(key) else { return nil }
-    for (handle, fork) in zip(connection.handles, forks) { handle.file = fork.file }
+    for (handle, fork) in zip(connection.handles, forks) { (handle.file, handle.version) = (fork.file, fork.version) }
     return connection
   }
 
@@ -111,7 +111,8 @@ final class ConnectionPool {
 
   /// Takes back a connection. It must have no running statement.
   func give(_ connection: TabletConnection) {
-    for handle in connection.handles { handle.file = nil }
+    for handle in connection.handles { (handle.file, handle.version) = (nil, nil) }
+    connection.overlays?.endStatement()
     guard connection.isOnForks || connection.life == lives[connection.tablet] ?? 0, !connection.isInTransaction,
       !connection.isRedefined
     else { return close([connection]) }

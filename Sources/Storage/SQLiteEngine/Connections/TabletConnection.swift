@@ -24,6 +24,8 @@ package final class TabletConnection: @unchecked Sendable {
     case applier
     /// Runs a `BulkLoad`: it checks constraints, and records nothing.
     case loader
+    /// Runs queries on forks whose committed rows are in a `RowStore`.
+    case merger
   }
 
   let purpose: Purpose
@@ -35,6 +37,7 @@ package final class TabletConnection: @unchecked Sendable {
   /// What shows it its forks, the main one first; empty if it has the tablet's file.
   let handles: [ForkHandle]
   let schemas: ForkSchemas
+  private(set) var overlays: ConnectionOverlays?
   /// Every write runs them, so they stay outside of the cache.
   private var control: (begin: SQLiteStatement, commit: SQLiteStatement)?
   private var columns: TabletColumns?
@@ -97,7 +100,7 @@ package final class TabletConnection: @unchecked Sendable {
     }
     var options = Self.options(purpose)
     (options.journalMode, options.fileSystem) = ("DELETE", ForkHandle.fileSystem)
-    let handles = forks.map { ForkHandle($0.file) }
+    let handles = forks.map { ForkHandle($0.file, version: $0.version) }
     let opened = ForkHandle.offering(handles) {
       Result { () throws(SQLiteError) in
         let database = try SQLiteDatabase(.file(handles[0].name), options: options)
@@ -111,6 +114,8 @@ package final class TabletConnection: @unchecked Sendable {
       opened.mapError { EngineFailure($0, tablet: forks[0].tablet) }.get(), forks[0].tablet, purpose,
       hasFunctions: true,
       spill, handles: handles, schemas: ForkSchemas(forks))
+    let database = try database()
+    overlays = try checked { () throws(SQLiteError) in try ConnectionOverlays(forks, handles, purpose: purpose, database) }
   }
 
   static let cacheKilobytes = 256
@@ -160,7 +165,7 @@ package final class TabletConnection: @unchecked Sendable {
   deinit { close() }
 
   /// Closes it. Blocks: closing the last connection of a file checkpoints its write-ahead log.
-  package func close() { (log, control, openDatabase) = (nil, nil, nil) }
+  package func close() { (log, control, openDatabase, overlays) = (nil, nil, nil, nil) }
 
   /// Forgets the prepared statements.
   func forgetStatements() { openDatabase?.forgetStatements() }
@@ -176,6 +181,7 @@ package final class TabletConnection: @unchecked Sendable {
 
   /// Alters the tablet's table within the open transaction of an applier.
   func redefine(as definition: TabletRedefinition) throws(EngineFailure) -> SchemaEffect {
+    try overlaying { () throws(SQLError) in try overlays?.main.prepare(for: definition) }
     let alteration = TabletAlteration(id: tablet, table: definition.table, indexes: definition.indexes)
     let (effect, refusals) = try changeSchema { () throws(EngineFailure) in try alteration.perform(self) }
     // In the log, a refused definition is noted on every replica.
@@ -225,7 +231,7 @@ package final class TabletConnection: @unchecked Sendable {
     // Without recursive triggers, none fires for the rows that REPLACE deletes.
     case .writer: common + "PRAGMA recursive_triggers=ON;"
     case .applier: common + "PRAGMA ignore_check_constraints=ON;"
-    case .loader: common
+    case .loader, .merger: common
     }
   }
 

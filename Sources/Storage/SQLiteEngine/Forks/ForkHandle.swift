@@ -1,5 +1,6 @@
 import CSQLite
 import Glibc
+import StorageEngine
 
 /// Shows a `PageFile` to one SQLite connection, as a database with a rollback journal. Between two
 /// transactions it can be given another file with the same schema, so connections are pooled.
@@ -11,11 +12,13 @@ final class ForkHandle {
 
   /// nil while the connection is idle.
   var file: PageFile?
+  /// See `Fork.version`.
+  var version: (any TableVersion)?
   private var journal: ForkJournal?
   /// The file whose pages the connection has cached, and the bytes at `versionOffset` that it remembers.
   private var cached: (stamp: UInt64, version: (UInt64, UInt64)) = (0, (0, 0))
 
-  init(_ file: PageFile) { self.file = file }
+  init(_ file: PageFile, version: (any TableVersion)? = nil) { (self.file, self.version) = (file, version) }
 
   /// The file name under which `fileSystem` opens it.
   var name: String { "\(UInt(bitPattern: Unmanaged.passUnretained(self).toOpaque()))" }

@@ -1,6 +1,7 @@
 import CSQLite
 import Metadata
 import SQLTypes
+import StorageEngine
 import Synchronization
 
 /// A private, writable copy of a tablet. Making one copies nothing.
@@ -9,6 +10,8 @@ struct Fork: Sendable {
   /// Names its tables and indexes. Forks with the same number can use the same connections.
   var schema: UInt64
   let file: PageFile
+  /// The committed rows, if they are in a `RowStore`. The file then has only what differs from them (`ForkOverlay`).
+  let version: (any TableVersion)?
   /// Undoing restores the rows, but a key table may then hold another form of an equal key, such as 1.00 for 1.0.
   var hasUndoneChanges = false
 }

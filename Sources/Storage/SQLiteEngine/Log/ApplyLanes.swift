@@ -46,6 +46,9 @@ final class ApplyLanes {
 
   var isEmpty: Bool { jobs.isEmpty }
 
+  /// For an engine that begins again with other tablets.
+  func forgetFailure() { failure = nil }
+
   /// Whether one of the tablets has unfinished jobs.
   func isBusy(_ tablets: Set<TabletID>) -> Bool { !last.isEmpty && tablets.contains { last[$0] != nil } }
 

@@ -93,6 +93,11 @@ struct ChangeApplier {
           guard reader.columnCount == columns.names.count || isOlder(reader.columnCount) else {
             throw mismatch("the table has other columns")
           }
+          if let overlay = connection.overlays?.main {
+            try connection.overlaying { () throws(SQLError) in
+              try overlay.prepare(for: RowChange(kind, old: old, new: new, in: bytes))
+            }
+          }
           switch kind {
           case .insert: try insert(new, bytes)
           case .delete: try delete(old, bytes)
@@ -102,7 +107,7 @@ struct ChangeApplier {
           try onFailure(error, ConflictTable.Change(kind, old: old, new: new, in: bytes))
         }
         // After so many inserts in a row, more are likely.
-        guard inserts == BulkInsert.rowCount, reader.columnCount == columns.names.count else { continue }
+        guard inserts == BulkInsert.rowCount, reader.columnCount == columns.names.count, connection.overlays == nil else { continue }
         let bulk = columns.texts.bulk ?? BulkInsert(columns)
         (columns.texts.bulk, inserts) = (bulk, 0)
         while let end = try bulk?.run(bytes, at: reader.offset, on: connection) {

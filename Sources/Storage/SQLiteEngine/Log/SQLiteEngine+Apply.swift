@@ -6,6 +6,7 @@ import TabletSQL
 
 extension SQLiteEngine {
   package func applyAtOnce(_ entries: ArraySlice<EngineEntry>) -> Int {
+    if let storedTablets { return lanes.isEmpty && lanes.failure == nil ? storedTablets.applyAtOnce(entries) : 0 }
     var place = entries.startIndex
     while place < entries.endIndex, lanes.failure == nil,
       let end = BriefCommits(engine: self).apply(entries[place...])
@@ -19,6 +20,10 @@ extension SQLiteEngine {
   ///
   /// - Parameter acceptance: the number of the call that brought them, see `SQLiteEngine.acceptance`.
   func applyAll(_ entries: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
+    if let storedTablets {
+      for entry in entries { try await storedTablets.apply(entry) }
+      return
+    }
     var place = 0
     while place < entries.count {
       place += applyAtOnce(entries[place...])
@@ -148,7 +153,7 @@ extension SQLiteEngine {
 
   // MARK: Schema
 
-  private func apply(
+  func apply(
     _ change: TabletChange, at index: UInt64, _ acceptance: UInt64
   ) async throws(SQLError) -> SchemaEffect {
     let id = change.tabletID

@@ -10,10 +10,12 @@ import TabletSQL
 /// and creating SQLite's files beside it.
 final class TabletMaker: Sendable {
   private let directory: EngineDirectory
+  private let hasOverlays: Bool
   /// The reused connection, with an empty database between two tablets; nil: opened when needed.
   private let kept = Mutex<TabletConnection?>(nil)
 
-  init(_ directory: EngineDirectory) { self.directory = directory }
+  /// - Parameter hasOverlays: whether the tablets' committed rows are in a `RowStore`.
+  init(_ directory: EngineDirectory, hasOverlays: Bool = false) { (self.directory, self.hasOverlays) = (directory, hasOverlays) }
 
   func close() { kept.withLock { $0 = nil } }
 
@@ -47,7 +49,7 @@ final class TabletMaker: Sendable {
           if let kept { kept } else { try TabletConnection(path: nil, tablet: id, purpose: .applier) }
         // If this fails, the connection is not reused.
         kept = nil
-        let made = try Self.make(connection, id, table, indexes: indexes, generation: generation, index: index)
+        let made = try make(connection, id, table, indexes: indexes, generation: generation, index: index)
         kept = connection
         return .success(made)
       } catch {
@@ -58,7 +60,7 @@ final class TabletMaker: Sendable {
   }
 
   /// Makes the tablet on the connection, copies the file's content, and rolls back.
-  private static func make(
+  private func make(
     _ connection: TabletConnection, _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition],
     generation: UInt64, index: UInt64
   ) throws(EngineFailure) -> (TabletSummary, [UInt8]) {
@@ -72,6 +74,7 @@ final class TabletMaker: Sendable {
     try connection.integer(
       "INSERT INTO _kunlog_tablet VALUES (1, 1, ?1, ?2, ?3)", Int64(generation), Int64(index),
       Int64(table.definitionIndex))
+    if hasOverlays { try connection.run(ForkOverlay.creation) }
     var statements = TabletSchema.createStatements(id, table, indexes: indexes)
     statements.append(TabletSchema.trialStatement(id))
     var refusals: [TabletPart: String] = [:]

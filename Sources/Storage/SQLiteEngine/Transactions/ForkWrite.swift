@@ -60,8 +60,14 @@ struct ForkWrite: Sendable {
     do throws(EngineFailure) {
       return .success(
         try connection.inTransaction(commits: commits) { () throws(EngineFailure) in
-          var written = ForkWrite(try connection.write(fragment, session, maximumRowBytes: maximumRowBytes))
+          func write() throws(EngineFailure) -> ForkWrite {
+            ForkWrite(try connection.write(fragment, session, maximumRowBytes: maximumRowBytes))
+          }
+          let overlay = connection.overlays?.writer
+          var written =
+            if let overlay { try overlay.run(fragment, session, on: connection, write: write) } else { try write() }
           written.changes = connection.recorder?.takeChangeset() ?? []
+          if let overlay { try connection.overlaying { () throws(SQLError) in try overlay.keep(written.changes) } }
           written.footprint = connection.recorder?.footprint ?? WriteFootprint()
           written.columnCount = connection.recorder?.columnCount ?? 0
           if locksRows { try written.findLocks(fragment, on: connection) }
@@ -163,7 +169,7 @@ extension TabletConnection {
       throw EngineFailure(error: SQLError(.internalError, "the tablet lost its transaction"))
     }
     setSession(session)
-    recorder?.logsWholeRows = session.logsWholeRows
+    recorder?.logsWholeRows = session.logsWholeRows || overlays != nil
     guard fragment.indexedColumns.allSatisfy({ $0 < recorder?.columnCount ?? 0 }) else {
       throw EngineFailure(error: SQLError(.protocolViolation, "the tablet lacks an indexed column"))
     }

@@ -85,7 +85,7 @@ struct ForkWriter {
     async throws(EngineFailure) -> Outcome
   {
     let locksRows = !engine.hasLockedWhole(forks[0].tablet, transaction)
-    if let load = BulkLoad(fragment) {
+    if forks[0].version == nil, let load = BulkLoad(fragment) {
       let loader = try await engine.pool.take(.loader, forks)
       defer { engine.pool.give(loader) }
       let outcome = try await engine.job(transaction, loader) { load.run(on: loader, session, locksRows: locksRows) }

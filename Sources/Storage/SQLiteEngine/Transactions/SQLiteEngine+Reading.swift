@@ -29,7 +29,7 @@ extension SQLiteEngine {
         if rows.count > 0 { _ = await sink(rows) }
         return 0
       }
-      let connection = try await pool.take(.reader, ready)
+      let connection = try await pool.take(ready[0].version == nil ? .reader : .merger, ready)
       defer { pool.give(connection) }
       try await stream(FragmentCursor(fragment, on: connection), transaction, connection, session, sink)
       return 0
@@ -50,7 +50,7 @@ extension SQLiteEngine {
 
   /// All rows of a query; nil: it needs a worker.
   private func readBriefly(_ fragment: ShardFragment, _ forks: [Fork], _ session: ShardSession) -> EncodedRows? {
-    guard let connection = pool.takeIdle(.reader, forks) else { return nil }
+    guard forks[0].version == nil, let connection = pool.takeIdle(.reader, forks) else { return nil }
     defer { pool.give(connection) }
     return briefly(fragment, on: connection) {
       connection.setSession(session)

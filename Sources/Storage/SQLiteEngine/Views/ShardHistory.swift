@@ -238,7 +238,7 @@ final class ShardHistory {
     case .success(let (source, found)):
       (history.source, history.usedAt) = (source, Loop.now)
       open.insert(tablet)
-      if let found, found.index == history.index {
+      if let found, found.index == history.index || history.version != nil {
         history.newest = found.version
       } else {
         // An entry is just being applied.

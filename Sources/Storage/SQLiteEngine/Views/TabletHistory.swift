@@ -119,6 +119,8 @@ final class TabletHistory {
   var source: PageSource?
   /// Contains the entries up to `index`; nil until that is known of a version.
   var newest: TabletVersion? { didSet { readOnlyFile = nil } }
+  /// The rows up to `index`, if they are in a `RowStore`. The file then has none, and commits do not change it.
+  var version: (any TableVersion)?
   private var readOnlyFile: PageFile?
   /// Forks of snapshots that many statements read, the last used at the end.
   private var pastForks: [(moment: Moment, fork: Fork, usedAt: UInt64)] = []
@@ -137,14 +139,14 @@ final class TabletHistory {
   /// The newest version as it is.
   var fileFork: Fork? {
     if readOnlyFile == nil { readOnlyFile = newest.map { PageFile($0) } }
-    return readOnlyFile.map { Fork(tablet: tablet, schema: schema, file: $0) }
+    return readOnlyFile.map { Fork(tablet: tablet, schema: schema, file: $0, version: version) }
   }
 
   /// A copy that later entries do not change.
   func frozen() -> TabletHistory {
     let copy = TabletHistory(tablet, index: index, beginning)
     (copy.schema, copy.last, copy.horizon, copy.indexedSince) = (schema, last, horizon, indexedSince)
-    (copy.alteredSince, copy.ahead, copy.labels) = (alteredSince, ahead, labels)
+    (copy.alteredSince, copy.ahead, copy.labels, copy.version) = (alteredSince, ahead, labels, version)
     (copy.commits, copy.sizeBytes, copy.newest) = (Array(commits[first...]), sizeBytes, newest)
     return copy
   }
@@ -197,7 +199,7 @@ final class TabletHistory {
   func reach(_ index: UInt64) {
     guard index != self.index || newest == nil else { return }
     self.index = index
-    newest = source?.version()
+    if version == nil { newest = source?.version() }
   }
 
   func changeSchema(at index: UInt64, _ effect: SchemaEffect) {

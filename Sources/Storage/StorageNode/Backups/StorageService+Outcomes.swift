@@ -21,7 +21,7 @@ extension StorageService {
     }
     (response.schemaIndex, response.knownIndex) = (machine.state.metadataIndex, clock.last.metadataIndex)
     let wanted = Set(request.wanted.map { GlobalTransactionID(wire: $0) })
-    var next = replica.status.firstIndex
+    var next = replica.standing.firstIndex
     while !wanted.isEmpty, case let entries = try await replica.entries(from: next, limitBytes: 1 << 20),
       let last = entries.last
     {

@@ -62,7 +62,7 @@ package final class ShardStateMachine: StateMachine {
   var onPrepared: (@LoopActor (PreparedTransaction) -> Void)?
   var onFinished: (@LoopActor (PreparedTransaction) -> Void)?
   /// Called once if the engine cannot apply the log any more.
-  var onFailure: (@LoopActor (String) -> Void)?
+  package var onFailure: (@LoopActor (String) -> Void)?
   /// Called after fences were set or lifted.
   var onFences: (@LoopActor () -> Void)?
   /// Called with the tablets that an arrival has created or changed, once the engine has them.
@@ -304,7 +304,7 @@ package final class ShardStateMachine: StateMachine {
     guard let origin = try? ShardEntry.origin(of: entry.payload) else { return nil }
     if let effect = effect(ofHeld: origin, entry.index) { return effect }
     // A finish is short, and other entries should not be decoded twice.
-    guard entry.payload.count < 256,
+    guard entry.payload.count < ShardEntry.finishBytes,
       case .finish(let id, .commit, let decision)? = try? ShardEntry(encoded: entry.payload).kind
     else { return nil }
     return commit(id, decision, entry.index)
@@ -473,10 +473,21 @@ package final class ShardStateMachine: StateMachine {
     guard restored.index == index else {
       throw DamagedEntry(reason: "the snapshot contains index \(restored.index), not \(index)")
     }
+    try take(restored)
+  }
+
+  /// Begins again from the state that the body puts into the engine. This replica must not lead.
+  package func reload(_ body: @LoopActor () async throws -> EngineState) async throws {
+    await demotion?.value
+    await gate.enter()
+    defer { gate.leave() }
+    try take(try await body())
+  }
+
+  private func take(_ restored: EngineState) throws {
     state = try ShardState(encoded: restored.nodeState)
     partsSince = state.hasOpenParts ? 0 : nil
-    appliedIndex = index
-    checkpointedIndex = index
+    (appliedIndex, checkpointedIndex) = (restored.index, restored.index)
     clock.forget()
     onFences?()
   }

@@ -18,7 +18,7 @@ final class MoveDesk {
   let configuration: StorageNodeConfiguration
   let feed: any MetadataFeed
   let machine: ShardStateMachine
-  let replica: Replica<ShardStateMachine>
+  let replica: any ShardLog
   let reconciler: SchemaReconciler
   let source: MoveSource
   let target: MoveTarget
@@ -43,7 +43,7 @@ final class MoveDesk {
 
   init(
     configuration: StorageNodeConfiguration, feed: any MetadataFeed, machine: ShardStateMachine,
-    replica: Replica<ShardStateMachine>, reconciler: SchemaReconciler, logger: Logger
+    replica: any ShardLog, reconciler: SchemaReconciler, logger: Logger
   ) {
     self.configuration = configuration
     self.feed = feed
@@ -169,7 +169,7 @@ final class MoveDesk {
     if case .snapshot? = request.step, !awaitsWriters {
     } else {
       guard machine.isLeader else {
-        let status = replica.status
+        let status = replica.standing
         guard status.isDiskFull, status.leaderID == nil else { return .with { $0.notLeader = notLeader } }
         return .with {
           $0.failure.message = "the disk of \(configuration.dataDirectory) is full: this replica cannot lead"
@@ -225,7 +225,7 @@ final class MoveDesk {
   }
 
   private var notLeader: Kunlog_Storage_V1_NotLeader {
-    let status = replica.status
+    let status = replica.standing
     return .with {
       guard let leader = status.leaderID, leader != configuration.nodeID.rawValue else { return }
       $0.leaderNodeID = leader

@@ -41,13 +41,13 @@ final class MoveSource {
   private let configuration: StorageNodeConfiguration
   private let feed: any MetadataFeed
   private let machine: ShardStateMachine
-  private let replica: Replica<ShardStateMachine>
+  private let replica: any ShardLog
   private var snapshots: [MigrationID: Snapshot] = [:]
   private var tails: [MigrationID: Tail] = [:]
 
   init(
     configuration: StorageNodeConfiguration, feed: any MetadataFeed, machine: ShardStateMachine,
-    replica: Replica<ShardStateMachine>
+    replica: any ShardLog
   ) {
     self.configuration = configuration
     self.feed = feed
@@ -193,7 +193,9 @@ final class MoveSource {
   }
 
   private func rows(_ plan: MigrationPlan) async throws -> any TabletRows {
-    guard let router = try router(plan) else { return try await machine.engine.readRows(of: plan.tabletID) }
+    guard let router = try router(plan) else { 
+      return try await machine.engine.readRows(of: plan.tabletID, clearsDropped: plan.losesDroppedValues(feed.image))
+    }
     return try await SharedRows(of: plan.sourceTablets, machine.engine, router: router)
   }
 

@@ -20,7 +20,7 @@ final class MoveTarget {
   private let configuration: StorageNodeConfiguration
   private let feed: any MetadataFeed
   private let machine: ShardStateMachine
-  private let replica: Replica<ShardStateMachine>
+  private let replica: any ShardLog
   private var channels: [NodeID: RPCChannel] = [:]
   /// The node that last answered as leader, by source shard.
   private var leaders: [ShardID: NodeID] = [:]
@@ -29,7 +29,7 @@ final class MoveTarget {
 
   init(
     configuration: StorageNodeConfiguration, feed: any MetadataFeed, machine: ShardStateMachine,
-    replica: Replica<ShardStateMachine>
+    replica: any ShardLog
   ) {
     self.configuration = configuration
     self.feed = feed
@@ -65,12 +65,22 @@ final class MoveTarget {
     return arrival
   }
 
+  /// Throws if the tablet has refused a definition or a row. The log has them all the same.
+  private func checkRefusals(_ migration: Migration) async throws {
+    try await machine.engine.settle([migration.arrivingTablet])
+    guard let reason = machine.engine.tablets[migration.arrivingTablet]?.refusals.values.min() else { return }
+    throw MoveFailure(.final, "shard \(configuration.shardID) cannot hold the table: \(reason)")
+  }
+
   // MARK: The rows
 
   /// Loads the snapshot's rows, or those that are still missing.
   func load(_ migration: Migration, _ progress: MoveProgress) async throws -> MoveStepResult {
     guard let snapshot = migration.snapshot else { throw MoveFailure("there is no snapshot") }
-    if arrival(migration)?.isLoaded == true { return MoveStepResult(shardIndex: snapshot.shardIndex) }
+    if arrival(migration)?.isLoaded == true {
+      try await checkRefusals(migration)
+      return MoveStepResult(shardIndex: snapshot.shardIndex)
+    }
     progress.totalBytes = snapshot.lengthBytes
     if arrival(migration) == nil { try await room.begin(snapshot.lengthBytes) } else { try await room.resume() }
     let reader = try channel(to: snapshot.nodeID).serverStream(
@@ -100,6 +110,7 @@ final class MoveTarget {
     try await desk.propose(.loaded)
     try await desk.settled()
     guard arrival(migration)?.isLoaded == true else { throw MoveFailure("the rows were begun anew meanwhile") }
+    try await checkRefusals(migration)
     return MoveStepResult(shardIndex: snapshot.shardIndex, lengthBytes: progress.bytes)
   }
 
@@ -165,6 +176,7 @@ final class MoveTarget {
   /// Applies the tablet's changes from the other shard's log up to an index; 0: up to its present end.
   func catchUp(_ migration: Migration, through: UInt64, _ progress: MoveProgress) async throws -> MoveStepResult {
     let result = try await takeChanges(migration, through: through, progress)
+    try await checkRefusals(migration)
     guard migration.plan.options.reshaping != nil else { return result }
     // The log does not say in which order a transaction has changed two tablets, between which it may have passed a unique value.
     try await machine.engine.settle(migration.plan.targetTablets)
@@ -284,7 +296,8 @@ final class MoveTarget {
       defer { machine.gate.leave() }
       guard let position, position.pieces == .max else { throw MoveFailure("a step is still under way") }
       if migration.plan.options.reshaping == nil {
-        rows = try await machine.engine.readRows(of: migration.plan.tabletID)
+        rows = try await machine.engine.readRows(
+          of: migration.plan.tabletID, clearsDropped: migration.plan.losesDroppedValues(feed.image))
       } else {
         rows = try await SharedRows(of: migration.plan.targetTablets, machine.engine, router: nil)
       }
@@ -297,6 +310,11 @@ final class MoveTarget {
   }
 }
 
+extension MigrationPlan {
+  /// Whether one of its shards keeps no values of dropped columns. Both then leave them out, so that their checksums agree.
+  func losesDroppedValues(_ image: Image) -> Bool { [source, target].contains { image.shards[$0]?.mysql != nil } }
+}
+
 extension Migration {
   /// The tablet that the entries of its arrival name.
   fileprivate var arrivingTablet: TabletID { plan.targetTablets[0] }
@@ -307,7 +325,7 @@ extension Migration {
 private final class ArrivalDesk {
   let migration: Migration
   private let machine: ShardStateMachine
-  private let replica: Replica<ShardStateMachine>
+  private let replica: any ShardLog
   private let leadership: UInt64
   /// Slows the copy down in favour of statements.
   let isPaced: Bool
@@ -318,7 +336,7 @@ private final class ArrivalDesk {
   /// - Parameter isPaced: whether to slow down in favour of statements. Later changes are not slowed down, since the
   ///   copy would fall behind.
   init(
-    _ migration: Migration, _ machine: ShardStateMachine, _ replica: Replica<ShardStateMachine>, isPaced: Bool = false
+    _ migration: Migration, _ machine: ShardStateMachine, _ replica: any ShardLog, isPaced: Bool = false
   ) {
     self.migration = migration
     self.machine = machine

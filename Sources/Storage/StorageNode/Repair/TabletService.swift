@@ -25,6 +25,7 @@ final class TabletService {
   private static let conflictsPerRead = 256
 
   private let service: StorageService
+  private let replica: Replica<ShardStateMachine>
   private let logger: Logger
   private var expectations: [UInt64: Expectation] = [:]
   /// Whether it sends or receives a tablet.
@@ -32,7 +33,8 @@ final class TabletService {
   private var machine: ShardStateMachine { service.machine }
   private var scratch: String { service.configuration.dataDirectory + "/rebuild" }
 
-  init(_ service: StorageService, logger: Logger) {
+  init(_ service: StorageService, _ replica: Replica<ShardStateMachine>, logger: Logger) {
+    self.replica = replica
     self.service = service
     self.logger = logger
     try? FileSystem.remove(scratch)
@@ -71,7 +73,7 @@ final class TabletService {
 
   @discardableResult
   private func propose(_ payload: [UInt8]) async throws(RPCError) -> UInt64 {
-    do throws(ReplicaError) { return try await service.replica.propose(payload) } catch {
+    do throws(ReplicaError) { return try await replica.propose(payload) } catch {
       throw RPCError(.unavailable, "\(error)")
     }
   }
@@ -138,7 +140,7 @@ final class TabletService {
     defer { channel.close() }
     try await machine.pausing { resume in
       // A replica that is elected from now on serves only after the tablet is replaced.
-      guard service.replica.status.role != .leader else { throw RPCError(.failedPrecondition, "it leads the shard") }
+      guard replica.status.role != .leader else { throw RPCError(.failedPrecondition, "it leads the shard") }
       var request = request
       request.minimumIndex = machine.appliedIndex
       try await service.engine.replace(tablet) { (path) async throws(SQLError) in
@@ -150,10 +152,10 @@ final class TabletService {
     }
     logger.warning("replaced tablet \(tablet) by that of \(source.name)")
     // The last snapshot may contain the old file, and would bring it back after a crash of the machine.
-    guard service.replica.status.snapshotIndex > 0 else { return }
+    guard replica.status.snapshotIndex > 0 else { return }
     while true {
       do throws(ReplicaError) {
-        try await service.replica.takeSnapshot()
+        try await replica.takeSnapshot()
         return
       } catch {
         // Another one is being written, which may have begun before.
@@ -196,7 +198,7 @@ final class TabletService {
   // MARK: Conflicts
 
   private func sendConflicts(of tablet: TabletID, _ writer: RPCWriter<Kunlog_Storage_V1_TabletConflict>) async throws {
-    do throws(ReplicaError) { try await service.replica.readIndex() } catch { throw RPCError(.unavailable, "\(error)") }
+    do throws(ReplicaError) { try await replica.readIndex() } catch { throw RPCError(.unavailable, "\(error)") }
     for skipped in stride(from: 0, to: .max, by: Self.conflictsPerRead) {
       let conflicts = try await service.engine.conflicts(of: tablet, skipped: skipped, limit: Self.conflictsPerRead)
       for conflict in conflicts {

@@ -87,10 +87,10 @@ extension StorageService {
       machine.isLeader ? reconciler.consumedIndex : machine.state.metadataIndex)
     set.gauge(
       "kunlog_storage_fullsync_waiting_commits", "Commits that wait for followers beyond a majority.",
-      fullsync.waitingCount)
+      fullsync?.waitingCount ?? 0)
     set.counter(
       "kunlog_storage_fullsync_timeouts_total", "Commits that did not reach the fullsync level in time.",
-      fullsync.timeouts)
+      fullsync?.timeouts ?? 0)
     moves.addMetrics(to: &set)
     streams.addMetrics(to: &set)
     let tablets = await engine.statistics()
@@ -126,7 +126,7 @@ extension StorageNode {
   /// Why this node is not ready; nil: it is ready.
   package var unreadiness: String? {
     if isWaitingForSpace { return "the disk of \(configuration.engineDirectory) is full" }
-    guard port != 0, let status = replicaStatus else { return "log and tablets are being opened" }
+    guard port != 0, let status = service?.replica.standing else { return "log and tablets are being opened" }
     if status.isDiskFull { return "the disk of \(configuration.dataDirectory) is full" }
     return status.leaderID == nil ? "no leader of shard \(configuration.shardID) is known" : nil
   }

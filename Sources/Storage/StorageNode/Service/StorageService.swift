@@ -25,14 +25,15 @@ final class StorageService {
   let configuration: StorageNodeConfiguration
   let feed: any MetadataFeed
   let machine: ShardStateMachine
-  let replica: Replica<ShardStateMachine>
+  let replica: any ShardLog
   let reconciler: SchemaReconciler
   let engine: any StorageEngine
   let transactions: OpenTransactions
   let prepared: PreparedTransactions
   let moves: MoveDesk
   let clock: ShardClock
-  let fullsync: FullsyncGate
+  /// nil if the log itself waits for the shard's fullsync level.
+  let fullsync: FullsyncGate?
   let epochs: ShardEpochs
   private(set) var advisoryLocks: AdvisoryLockKeeper!
   let groupCommit = GroupCommit()
@@ -40,6 +41,8 @@ final class StorageService {
   /// Set by `BackupSource`.
   var archivedMetadataIndexes: () -> [Int64: UInt64] = { [:] }
   var backupTimes = BackupTimes()
+  /// See `StorageNode.completeStatus`.
+  var completeStatus: @LoopActor (inout Kunlog_Storage_V1_StatusResponse) -> Void = { _ in }
   var requestsAtWork = 0
   /// While the node drains: which new requests must wait, and how many do.
   var holds = Holding.nothing
@@ -53,7 +56,7 @@ final class StorageService {
 
   init(
     configuration: StorageNodeConfiguration, feed: any MetadataFeed, machine: ShardStateMachine,
-    replica: Replica<ShardStateMachine>, reconciler: SchemaReconciler, logger: Logger
+    replica: any ShardLog, fullsync: FullsyncGate?, reconciler: SchemaReconciler, logger: Logger
   ) {
     self.configuration = configuration
     self.feed = feed
@@ -64,7 +67,7 @@ final class StorageService {
     moves = MoveDesk(
       configuration: configuration, feed: feed, machine: machine, replica: replica, reconciler: reconciler,
       logger: logger)
-    fullsync = FullsyncGate(configuration.shardID, feed: feed, replica: replica)
+    self.fullsync = fullsync
     clock = machine.clock
     clock.metadataIndex = { max(feed.index, machine.state.decisionIndex) }
     epochs = ShardEpochs(feed: feed, machine: machine, replica: replica)
@@ -120,7 +123,7 @@ final class StorageService {
       try check(request.clusterID, request.shardID)
       guard machine.isLeader, await leadsStill() else { return .with { $0.notLeader = notLeader } }
       let index = replica.commitIndex
-      guard let error = await fullsync.pass(index) else { return .with { $0.committedIndex = index } }
+      guard let error = await fullsync?.pass(index) else { return .with { $0.committedIndex = index } }
       return .with { $0.failure = Failures.message(error) }
     }
     server.handle(StorageMethods.prepare) { [self] request, _ in
@@ -227,7 +230,7 @@ final class StorageService {
 
   /// The answer of a replica that does not lead.
   var notLeader: Kunlog_Storage_V1_NotLeader {
-    let status = replica.status
+    let status = replica.standing
     return .with {
       // If this node leads but does not serve yet, name nobody.
       guard let leader = status.leaderID, leader != configuration.nodeID.rawValue else { return }
@@ -305,11 +308,11 @@ final class StorageService {
   /// the changes of the original request are visible to readers.
   func confirm(_ index: UInt64) async -> SQLError? {
     await machine.waitUntilEffective(index)
-    return await fullsync.pass(index)
+    return await fullsync?.pass(index)
   }
 
   /// Whether `confirm` has nothing to wait for.
-  func isConfirmed(_ index: UInt64) -> Bool { machine.isEffective(index) && fullsync.isConfirmed(index) }
+  func isConfirmed(_ index: UInt64) -> Bool { machine.isEffective(index) && fullsync?.isConfirmed(index) != false }
 
   /// The answer to a commit whose proposal has failed.
   func replicaFailure(_ error: any Error) -> Kunlog_Storage_V1_CommitResponse {
@@ -322,6 +325,8 @@ final class StorageService {
         $0.failure = Failures.message(
           SQLError(.diskFull, "the disk of \(path) is full; the transaction was rolled back"))
       }
+    case .rejected(let reason):
+      return .with { $0.failure = Failures.message(SQLError(.systemError, "\(reason); the transaction was rolled back")) }
     case .overloaded:
       return .with {
         $0.failure = Failures.message(
@@ -337,7 +342,7 @@ final class StorageService {
   /// Does not touch the tablets, of which there may be many.
   private func space() -> Kunlog_Storage_V1_StatusResponse {
     .with {
-      $0.role = "\(replica.status.role)"
+      $0.role = replica.standing.role
       setSpace(&$0)
     }
   }
@@ -358,23 +363,24 @@ final class StorageService {
 
   private func status(usage: Bool) async -> Kunlog_Storage_V1_StatusResponse {
     let statistics = await engine.statistics()
-    let status = replica.status
+    let status = replica.standing
     return .with {
       setSpace(&$0)
+      completeStatus(&$0)
       $0.featureLevel = FeatureLevel.current
       $0.shardID = configuration.shardID.rawValue
       $0.nodeID = configuration.nodeID.rawValue
-      $0.role = "\(status.role)"
+      $0.role = status.role
       $0.term = status.term
       $0.leaderNodeID = status.leaderID ?? 0
-      $0.commitIndex = status.commitIndex
-      $0.appliedIndex = status.appliedIndex
+      $0.commitIndex = replica.commitIndex
+      $0.appliedIndex = replica.appliedIndex
       $0.lastIndex = status.lastIndex
       $0.metadataIndex = machine.isLeader ? reconciler.consumedIndex : machine.state.metadataIndex
       $0.tablets = UInt64(statistics.tablets)
       $0.sizeBytes = statistics.sizeBytes
       $0.setAsideTabletIds = engine.tablets.filter { $0.value.conflicts > 0 }.keys.map(\.rawValue).sorted()
-      $0.awaitedNodeIds = fullsync.awaitedNodes.map(\.rawValue)
+      $0.awaitedNodeIds = fullsync?.awaitedNodes.map(\.rawValue) ?? []
       $0.slotLagBytes = streams.lagBytes
       $0.archivedMetadataIndexes = archivedMetadataIndexes()
       $0.openTransactions = UInt32(clamping: transactions.count)

@@ -14,6 +14,7 @@ final class SpaceKeeper {
   private static let lookMilliseconds = 5000
 
   private let service: StorageService
+  private let replica: Replica<ShardStateMachine>
   private let compactor: TabletCompactor
   private var policy = SpacePolicy()
   private var timer: LoopTimer?
@@ -22,7 +23,8 @@ final class SpaceKeeper {
   private var isTidying = false
   private var isCompacting = false
 
-  init(_ service: StorageService, _ shadows: ShadowKeeper, logger: Logger) {
+  init(_ service: StorageService, _ replica: Replica<ShardStateMachine>, _ shadows: ShadowKeeper, logger: Logger) {
+    self.replica = replica
     (self.service, compactor) = (service, TabletCompactor(service, shadows, logger: logger))
   }
 
@@ -47,7 +49,7 @@ final class SpaceKeeper {
   }
 
   private func tidy() async {
-    let (engine, replica) = (service.engine, service.replica)
+    let engine = service.engine
     // Entries that are applied in the background may change sizes yet.
     if case let index = engine.isSettled ? service.machine.appliedIndex : 0, measured?.index != index || index == 0 {
       measured = (await engine.statistics().sizes, index)

@@ -22,7 +22,7 @@ final class PreparedTransactions {
 
   private let machine: ShardStateMachine
   private let feed: any MetadataFeed
-  private let replica: Replica<ShardStateMachine>
+  private let replica: any ShardLog
   private let open: OpenTransactions
   private var participant = CommitParticipant(patienceMilliseconds: patienceMilliseconds, decisionIndex: 0)
   /// When this leader first saw each transaction prepared, on the loop's clock.
@@ -45,7 +45,7 @@ final class PreparedTransactions {
   /// How often this node has asked the metadata log to abort, since the process started.
   private(set) var inDoubtCount: UInt64 = 0
 
-  init(machine: ShardStateMachine, feed: any MetadataFeed, replica: Replica<ShardStateMachine>, open: OpenTransactions)
+  init(machine: ShardStateMachine, feed: any MetadataFeed, replica: any ShardLog, open: OpenTransactions)
   {
     self.machine = machine
     self.feed = feed

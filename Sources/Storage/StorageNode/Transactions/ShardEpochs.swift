@@ -10,14 +10,14 @@ import StorageWire
 @LoopActor
 final class ShardEpochs {
   private let machine: ShardStateMachine
-  private let replica: Replica<ShardStateMachine>
+  private let replica: any ShardLog
   private var gate = CommitGate()
   /// The last roster that this leader has proposed.
   private var proposed = EpochRoster()
   /// Called when epochs may have ended.
   var onChange: @LoopActor () -> Void = {}
 
-  init(feed: any MetadataFeed, machine: ShardStateMachine, replica: Replica<ShardStateMachine>) {
+  init(feed: any MetadataFeed, machine: ShardStateMachine, replica: any ShardLog) {
     (self.machine, self.replica) = (machine, replica)
     var table = EpochTable()
     let follow: @LoopActor () -> Void = { [self] in
