@@ -651,17 +651,19 @@ let package = Package(
           "Deployment",
           [
             "AccessControl", "BinaryCoding", "ClusterManager", "CommandSupport", "ComputeNode", "Coordination",
-            "EventLoop", "Metadata", "MetadataClient", "OperationsWire", "Passwords", "ProtocolOperations",
+            "EventLoop", "Metadata", "MetadataClient", "MySQLClient", "MySQLServers", "OperationsWire", "Passwords",
+            "ProtocolOperations",
             "ProtocolStorage", "RPC", "Reports", "SQLTypes", "StorageWire", arguments,
           ], unoptimized),
         target(
           "Reports",
           [
             "CommandSupport", "ComputeNode", "Coordination", "EventLoop", "Metadata", "MetadataAudit", "MetadataClient",
-            "Metrics", "OperationsWire", "ProtocolOperations", "RPC", "StorageNode", arguments,
+            "Metrics", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "StorageNode", arguments,
           ], unoptimized),
         target("CommandSupport", ["EventLoop", arguments], unoptimized),
-        tests("DeploymentTests", ["ClusterManager", "CommandSupport", "Deployment", "Metadata"]),
+        tests(
+          "DeploymentTests", ["ClusterManager", "CommandSupport", "Deployment", "EventLoop", "Metadata", "MySQLClient"]),
         tests("ConsoleTests", ["Console", "EventLoop", "OperationsWire", "PreparedStatements", "ProtocolOperations"]),
       ]),
     [

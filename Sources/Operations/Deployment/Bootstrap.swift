@@ -51,11 +51,12 @@ package struct Bootstrap {
     }.sorted()
     guard !shards.isEmpty else { return }
     try await append(
-      shards.map { shard in
-        let replicas = layout.processes.filter { $0.shard == shard && $0.joins != true }.map {
-          NodeID(rawValue: $0.nodeID)
-        }
-        return .createShard(ShardDraft(id: ShardID(rawValue: shard), replicas: replicas))
+      shards.flatMap { shard in
+        let (id, replicas) = (
+          ShardID(rawValue: shard), layout.processes.filter { $0.shard == shard && $0.joins != true }
+        )
+        let servers = replicas.reduce(into: [NodeID: MySQLServerURL]()) { $0[$1.id] = $1.mysqlServer }
+        return MySQLShardSetup.creation(ShardDraft(id: id, replicas: replicas.map(\.id)), id: id, servers: servers)
       })
   }
 

@@ -47,7 +47,9 @@ package final class ClusterChange {
     rolling = RollingRestart(
       directory: directory, machines: machines, probe: ClusterProbe(client: client, tls: directory.tls("operator")),
       timeoutSeconds: timeoutSeconds)
-    if let shard = client.image.shards.keys.first(where: { description.shards[$0.rawValue] == nil }) {
+    if let shard = client.image.shards.values.first(where: {
+      description.shards[$0.id.rawValue] == nil && !$0.isLeftOut
+    })?.id {
       throw CommandFailure(
         description:
           "The description lacks shard \(shard). To give it up: kunlog shard drain \(shard), then kunlog shard remove \(shard)."
@@ -57,6 +59,43 @@ package final class ClusterChange {
     {
       throw CommandFailure(
         description: "Shard \(shard) was removed, and its number is never used again. Take it out of the description.")
+    }
+    try checkMySQLShardsStay()
+  }
+
+  /// A shard keeps its kind, and a MySQL shard its wrappers and the addresses of its servers.
+  private func checkMySQLShardsStay() throws {
+    for shard in client.image.shards.values.sorted(by: { $0.id < $1.id }) {
+      let described = wanted.processes.filter { $0.shard == shard.id.rawValue }
+        .reduce(into: [NodeID: MySQLReplication.Server]()) { $0[$1.id] = $1.mysqlServer?.server }
+      guard described != shard.mysql?.servers ?? [:] else { continue }
+      throw CommandFailure(
+        description: "The description changes the MySQL servers of shard \(shard.id), or their wrappers' machines. "
+          + "That is not possible: describe a new shard, and move the tables there.")
+    }
+  }
+
+  /// Checks the servers of new MySQL shards, and writes the files of new wrappers and of those with a changed URL.
+  /// - Parameter password: called only if there are such wrappers.
+  package func prepareMySQLShards(password: () throws -> String) async throws {
+    let wrappers = wanted.processes.compactMap { process in process.mysqlServer.map { (process: process, url: $0) } }
+    let new = wrappers.filter { client.image.shard(of: $0.process.id) == nil }
+    let changed = wrappers.filter { process, url in
+      client.image.shard(of: process.id) != nil && old.processes.first { $0.id == process.id }?.mysqlServer != url
+    }
+    guard !new.isEmpty || !changed.isEmpty else { return }
+    if directory.hasBegun { try MySQLShardSetup.checkLevel(client.image) }
+    let password = try password()
+    var problems: [String] = []
+    for shard in Set(new.compactMap(\.process.shard)).sorted() {
+      let urls = new.filter { $0.process.shard == shard }.map(\.url)
+      problems += try await MySQLShardSetup.problems(of: urls, password: password, client.image)
+    }
+    guard problems.isEmpty else {
+      throw CommandFailure(description: "Nothing was changed.\n" + problems.joined(separator: "\n"))
+    }
+    for (process, url) in new + changed {
+      try MySQLServerFile.write(directory.mysqlServerFile(process.name), url, password: password)
     }
   }
 
@@ -100,7 +139,7 @@ package final class ClusterChange {
           problems.append(problem)
         }
         for process in wanted.processes
-        where process.machine == machine && process.replicates && isEstablished(process)
+        where process.machine == machine && process.replicates && process.mysqlServer == nil && isEstablished(process)
           && !status.files.contains(process.name)
         {
           let command = process.shard == nil ? "meta member remove \(process.id)" : "storage remove \(process.name)"
@@ -126,6 +165,9 @@ package final class ClusterChange {
       try FileSystem.remove(directory.begunFile(process.name))
     }
     // First the nodes that the log has removed go, whose names new ones may take.
+    for process in try directory.requireLayout().processes where client.image.removedNodes.contains(process.id) {
+      try FileSystem.remove(directory.mysqlServerFile(process.name))
+    }
     if old.processes != (try directory.requireLayout().processes) { try await publish(old) }
     var both = wanted
     both.processes += leaving
@@ -171,7 +213,7 @@ package final class ClusterChange {
   private func changeAddresses() async throws {
     for process in wanted.processes {
       // A storage node tells the log its address by itself, but not its group.
-      if process.replicates, isEstablished(process) {
+      if process.replicates, process.mysqlServer == nil, isEstablished(process) {
         try await withGroup(of: process) { group in
           guard let member = try await group.membership().member(process.id),
             member.address != process.endpoint.description

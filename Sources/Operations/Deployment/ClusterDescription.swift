@@ -6,8 +6,11 @@ package struct ClusterDescription {
   package struct Shard {
     var machines: [String]
     var shardClass: String
+    /// For a MySQL shard: the server of each machine's wrapper, in the order of `machines`.
+    package var servers: [MySQLServerURL]
 
-    package init(machines: [String], shardClass: String = ShardClass.hot) {
+    package init(machines: [String], shardClass: String = ShardClass.hot, servers: [MySQLServerURL] = []) {
+      self.servers = servers
       self.machines = machines
       self.shardClass = shardClass
     }
@@ -52,6 +55,9 @@ package struct ClusterDescription {
         old.processes.first { $0.name == name } ?? layout.newProcess(role, name, shard: shard, at: address, beside: old)
       (process.machine, process.host) = (machine, address.host)
       process.options = options[role].flatMap { $0.isEmpty ? nil : $0 }
+      if let described = shard.flatMap({ shards[$0] }) {
+        process.mysqlServer = zip(described.machines, described.servers).first { $0.0 == machine }?.1
+      }
       if role == "compute" {
         (process.postgresPort, process.mysqlPort) = (postgresPort, mysqlPort == 0 ? nil : mysqlPort)
       }

@@ -6,7 +6,7 @@ import Glibc
 import MetadataClient
 
 /// The directory of a quick start, of a machine, or of the operator of machines: `cluster.json` (the layout),
-/// `certificates/`, `run/` (process ids), `log/`, and a directory per process.
+/// `certificates/`, `run/` (process ids), `log/`, `mysql/` (for MySQL shards), and a directory per process.
 package struct ClusterDirectory: Sendable {
   package var path: String
 
@@ -35,6 +35,11 @@ package struct ClusterDirectory: Sendable {
   package var authorityFile: String { certificates + "/ca.pem" }
   package func certificateFile(_ name: String) -> String { certificates + "/\(name).pem" }
   package func keyFile(_ name: String) -> String { certificates + "/\(name).key" }
+  var mysqlFolder: String { path + "/mysql" }
+  /// A wrapper's `MySQLServerFile`.
+  func mysqlServerFile(_ name: String) -> String { mysqlFolder + "/\(name).server" }
+  /// The option file of a MySQL server that a quick start runs.
+  func mysqlSettingsFile(_ name: String) -> String { mysqlFolder + "/\(name).cnf" }
   package func dataDirectory(_ name: String) -> String { path + "/" + name }
   package func logFile(_ name: String) -> String { path + "/log/\(name).log" }
   func pidFile(_ name: String) -> String { path + "/run/\(name).pid" }
@@ -124,7 +129,7 @@ package struct ClusterDirectory: Sendable {
   /// Moves a process's files to `removedFolder`. Returns their path; nil if there were none.
   func putAside(_ name: String) throws -> String? {
     let manager = FileManager.default
-    try? manager.removeItem(atPath: begunFile(name))
+    for file in [begunFile(name), mysqlServerFile(name)] { try? manager.removeItem(atPath: file) }
     guard manager.fileExists(atPath: dataDirectory(name)) else { return nil }
     try manager.createDirectory(atPath: removedFolder, withIntermediateDirectories: true)
     var place = "\(removedFolder)/\(name)"

@@ -30,6 +30,11 @@ package struct ProcessLayout: Codable, Hashable, Sendable {
   package var machine: String?
   /// Further words of its command line.
   package var options: [String]?
+  /// The server of a storage node that is a wrapper.
+  package var mysqlServer: MySQLServerURL?
+
+  /// The role of a MySQL server that a quick start runs. It is no node, and has its wrapper's number and shard.
+  package static let serverRole = "mysqld"
 
   package var id: NodeID { NodeID(rawValue: nodeID) }
   package var endpoint: MetadataEndpoint { MetadataEndpoint(host: host, port: port) }
@@ -46,6 +51,7 @@ package struct ProcessLayout: Codable, Hashable, Sendable {
     case postgresPort = "postgres_port"
     case mysqlPort = "mysql_port"
     case metricsPort = "metrics_port"
+    case mysqlServer = "mysql_server"
   }
 }
 
@@ -57,7 +63,11 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
   var format: Int
   /// 32 hexadecimal digits.
   package var clusterID: String
+  /// The nodes.
   package var processes: [ProcessLayout]
+  /// The MySQL servers that a quick start runs itself, and the path of their program.
+  package var mysqlServers: [ProcessLayout]?
+  package var mysqld: String?
   /// Per compute node; nil: the default.
   package var maxConnections: Int?
   package var computeLoops: Int?
@@ -73,7 +83,8 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
   package var lastNodeID: UInt64?
 
   enum CodingKeys: String, CodingKey {
-    case format, processes, name, machines
+    case format, processes, name, machines, mysqld
+    case mysqlServers = "mysql_servers"
     case shardClasses = "shard_classes"
     case lastNodeID = "last_node_id"
     case maxConnections = "max_connections"
@@ -119,9 +130,13 @@ package struct ClusterLayout: Codable, Hashable, Sendable {
   package var nodePort: Int { processes.first?.port ?? 0 }
   package var postgresPort: Int { processes.compactMap(\.postgresPort).first ?? 0 }
   package var metricsPort: Int? { processes.compactMap(\.metricsPort).first }
+  /// Everything that a supervisor runs: nodes and MySQL servers.
+  package var supervised: [ProcessLayout] { processes + (mysqlServers ?? []) }
+  /// The shards whose MySQL servers the quick start runs, in ascending order.
+  package var ownMySQLShards: [UInt32] { Set((mysqlServers ?? []).compactMap(\.shard)).sorted() }
   /// All TCP ports that the processes listen on.
   package var ports: [Int] {
-    processes.flatMap(\.endpoints).map(\.port)
+    supervised.flatMap(\.endpoints).map(\.port)
   }
 
   package var mysqlPort: Int? { processes.compactMap(\.mysqlPort).first }

@@ -15,7 +15,7 @@ package struct DetachedSupervisor {
   }
 
   @LoopActor
-  package func start() async throws {
+  package func start(timeoutSeconds: UInt64 = 60) async throws {
     unlink(directory.readyFile)
     let log = directory.logFile("supervisor")
     closeInheritedFilesOnExec()
@@ -28,9 +28,10 @@ package struct DetachedSupervisor {
       guard child.exit == nil else {
         throw ValidationError("The supervisor ended before it was ready. Its last output:\n\(lastWords())")
       }
-      guard Loop.now - began < 60_000_000_000 else {
+      guard Loop.now - began < timeoutSeconds * 1_000_000_000 else {
         child.signal(SIGTERM)
-        throw ValidationError("The supervisor was not ready within 60 s. Its last output:\n\(lastWords())")
+        throw ValidationError(
+          "The supervisor was not ready within \(timeoutSeconds) s. Its last output:\n\(lastWords())")
       }
       try await loopSleep(milliseconds: 10)
     }

@@ -36,7 +36,10 @@ package final class Machines {
       try FileSystem.remove(directory.dataDirectory(process.name))
     }
     let files = own.flatMap {
-      [directory.keyFile($0.name), directory.certificateFile($0.name), directory.begunFile($0.name)]
+      [
+        directory.keyFile($0.name), directory.certificateFile($0.name), directory.mysqlServerFile($0.name),
+        directory.begunFile($0.name),
+      ]
     }
     for file in [directory.authorityFile] + files + [directory.begunFile, directory.layoutFile]
     where FileSystem.exists(file) {

@@ -16,6 +16,10 @@ package struct NodeCommandLine {
   private static var quickstartLoops: Int { min(max(1, Cores.count / 4), NodeID.maximumLoops) }
 
   package func arguments(for process: ProcessLayout, parent: Int32) -> [String] {
+    if process.role == ProcessLayout.serverRole {
+      return ["quickstart", "mysqld", "--parent", "\(parent)", "--", layout.mysqld ?? "mysqld"]
+        + QuickstartMySQL(directory).arguments(for: process)
+    }
     var line = [
       process.role, "--name", process.name, "--node-id", "\(process.nodeID)", "--cluster-id", layout.clusterID,
       "--listen", "\(process.host):\(process.port)",
@@ -29,7 +33,9 @@ package struct NodeCommandLine {
       line += ["--data", directory.dataDirectory(process.name)] + members(of: process)
     case "storage":
       line += ["--data", directory.dataDirectory(process.name), "--shard", "\(process.shard ?? 0)"] + metadata
-      line += members(of: process)
+      line +=
+        process.mysqlServer == nil
+        ? members(of: process) : ["--mysql-server-file", directory.mysqlServerFile(process.name)]
       if let timeout = layout.failoverTimeoutMilliseconds { line += ["--failover-timeout-ms", "\(timeout)"] }
     case "compute":
       line += ["--data", directory.dataDirectory(process.name)] + metadata

@@ -56,11 +56,67 @@ package struct QuickstartGrowth {
   @LoopActor
   package func addShard(_ shard: UInt32, replicas: Int, _ image: Image) async throws -> [ProcessLayout] {
     try await Self.change(directory) { layout in
-      let begun = layout.processes.filter { $0.shard == shard }
-      if !begun.isEmpty { return begun }
+      if let begun = try Self.begun(shard, servers: [], in: layout) { return begun }
       var free = FreePlaces(layout, image)
       return try add(try (1...replicas).map { _ in try free.storage(shard) }, to: &layout)
     }
+  }
+
+  /// Adds the wrappers of a new shard of the operator's MySQL servers, or continues an interrupted addition.
+  @LoopActor
+  package func addShard(_ shard: UInt32, servers: [MySQLServerURL], password: String, _ image: Image) async throws
+    -> [ProcessLayout]
+  {
+    try await Self.change(directory) { layout in
+      if let begun = try Self.begun(shard, servers: servers, in: layout) { return begun }
+      var free = FreePlaces(layout, image)
+      return try addWrappers(servers.map { (try free.storage(shard), $0) }, password: password, to: &layout)
+    }
+  }
+
+  /// Adds MySQL servers that the quick start runs itself, and their wrappers, as a shard with the next number.
+  /// `QuickstartMySQL.initialize` comes first.
+  @LoopActor
+  package func addOwnMySQLShard(servers count: Int, _ image: Image) async throws {
+    let mysql = QuickstartMySQL(directory)
+    try await Self.change(directory) { layout in
+      let shard = max(image.nextShardID.rawValue, (layout.processes.compactMap(\.shard).max() ?? 0) + 1)
+      var free = FreePlaces(layout, image)
+      let wrappers = try (1...count).map { _ in try free.storage(shard) }
+      let servers = try wrappers.map { try free.mysqlServer(of: $0) }
+      for server in servers { try mysql.create(server) }
+      layout.mysqlServers = (layout.mysqlServers ?? []) + servers
+      let urls = try servers.map { try MySQLServerURL("mysql://\(QuickstartMySQL.user)@\($0.host):\($0.port)") }
+      _ = try addWrappers(Array(zip(wrappers, urls)), password: try mysql.password(), to: &layout)
+    }
+  }
+
+  private func addWrappers(
+    _ wrappers: [(ProcessLayout, MySQLServerURL)], password: String, to layout: inout ClusterLayout
+  ) throws -> [ProcessLayout] {
+    let processes = try wrappers.map { process, url in
+      try MySQLServerFile.write(directory.mysqlServerFile(process.name), url, password: password)
+      var process = process
+      process.mysqlServer = url
+      return process
+    }
+    return try add(processes, to: &layout)
+  }
+
+  /// The nodes that an interrupted command has added for the shard; nil if there are none.
+  private static func begun(_ shard: UInt32, servers: [MySQLServerURL], in layout: ClusterLayout) throws
+    -> [ProcessLayout]?
+  {
+    let begun = layout.processes.filter { $0.shard == shard }
+    guard !begun.isEmpty else { return nil }
+    let former = begun.compactMap(\.mysqlServer)
+    guard former == servers else {
+      let option =
+        former.isEmpty ? "without --mysql" : "with --mysql " + former.map(\.description).joined(separator: ",")
+      throw CommandFailure(
+        description: "An interrupted command has begun to add shard \(shard). First repeat it, \(option).")
+    }
+    return begun
   }
 
   /// Adds a storage node to an existing shard, or continues an interrupted addition.
@@ -183,7 +239,10 @@ package struct QuickstartGrowth {
   ) async throws -> String? {
     // Machines learn of it by kunlog cluster apply.
     guard !processes.isEmpty, processes[0].machine == nil else { return nil }
-    try await change(directory) { layout in layout.processes.removeAll { processes.contains($0) } }
+    try await change(directory) { layout in
+      layout.processes.removeAll { processes.contains($0) }
+      layout.mysqlServers?.removeAll { processes.contains($0) }
+    }
     guard directory.runningProcess("supervisor") != nil else {
       for process in processes { _ = try directory.putAside(process.name) }
       return nil
@@ -230,6 +289,12 @@ private struct FreePlaces {
     return ProcessLayout(
       role: "storage", name: name, nodeID: id, host: host, port: try port(from: layout.nodePort), shard: shard,
       metricsPort: try layout.metricsPort.map { try port(from: $0) }, isAdded: true)
+  }
+
+  mutating func mysqlServer(of wrapper: ProcessLayout) throws -> ProcessLayout {
+    ProcessLayout(
+      role: ProcessLayout.serverRole, name: ProcessLayout.serverRole + wrapper.name.dropFirst(wrapper.role.count),
+      nodeID: wrapper.nodeID, host: host, port: try port(from: layout.nodePort), shard: wrapper.shard)
   }
 
   mutating func meta() throws -> ProcessLayout {

@@ -36,6 +36,7 @@ package struct RollingRestart {
     }
     for (number, process) in ordered.enumerated() {
       StandardStream.output.write("restarting \(process.name) (\(number + 1) of \(ordered.count))\n")
+      await handOver(process)
       if let shard = process.shard, report.nodes.contains(where: { $0.id == process.nodeID && $0.isOfFirstRelease }) {
         try await restartBehindGate(process, ShardID(rawValue: shard))
       } else {
@@ -50,6 +51,17 @@ package struct RollingRestart {
         )
       }
     }
+  }
+
+  /// A leader hands over by itself when it is told to stop. A primary's wrapper cannot, because the manager elects primaries.
+  private func handOver(_ process: ProcessLayout) async {
+    guard let id = process.shard.map(ShardID.init), let replication = probe.client.image.shards[id]?.mysql,
+      replication.primary == process.id, replication.servers.count > 1
+    else { return }
+    do {
+      try await MySQLPrimary(of: id, probe: probe, timeoutSeconds: timeoutSeconds)
+        .switchOver(to: nil, sparesTransactions: false, reason: "\(process.name) restarts")
+    } catch { StandardStream.error.write("\(process.name) restarts without a switchover: \(error)\n") }
   }
 
   /// Returns once another process has taken its place.
@@ -91,7 +103,7 @@ package struct RollingRestart {
   /// The shards that should get another leader, so that one machine does not lead them all.
   func leaderChanges() async -> [(shard: ShardID, leader: NodeID)] {
     var leaders: [ShardID: NodeID] = [:]
-    for node in await probe.report().nodes where node.groupRole == "leader" {
+    for node in await probe.report().nodes where node.groupRole == "leader" && node.mysql == nil {
       if let shard = node.shard { leaders[ShardID(rawValue: shard)] = NodeID(rawValue: node.id) }
     }
     return LeaderPlacement.changes(from: leaders, probe.client.image)

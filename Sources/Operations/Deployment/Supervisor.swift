@@ -24,6 +24,9 @@ package final class Supervisor {
     var isRetired = false
   }
 
+  /// How long a MySQL server may take to shut down before it is killed.
+  private static let serverGraceMilliseconds = 15_000
+
   private let directory: ClusterDirectory
   private var commandLine: NodeCommandLine
   private let machine: String?
@@ -37,7 +40,7 @@ package final class Supervisor {
     self.directory = directory
     self.machine = machine
     commandLine = NodeCommandLine(layout: layout, directory: directory)
-    children = layout.processes.filter { $0.machine == machine }.map { Child(layout: $0) }
+    children = layout.supervised.filter { $0.machine == machine }.map { Child(layout: $0) }
   }
 
   /// Starts the processes that were not started before.
@@ -51,7 +54,8 @@ package final class Supervisor {
   package func follow(_ layout: ClusterLayout) {
     retire(absentFrom: layout)
     for index in children.indices {
-      if let process = layout.processes.first(where: { $0.id == children[index].layout.id }) {
+      let known = children[index].layout
+      if let process = layout.supervised.first(where: { $0.id == known.id && $0.role == known.role }) {
         children[index].layout = process
       }
     }
@@ -78,7 +82,7 @@ package final class Supervisor {
   private func extend(to layout: ClusterLayout) {
     commandLine = NodeCommandLine(layout: layout, directory: directory)
     let known = Set(children.filter { !$0.isRetired }.map(\.layout.name))
-    for process in layout.processes where process.machine == machine && !known.contains(process.name) {
+    for process in layout.supervised where process.machine == machine && !known.contains(process.name) {
       children.append(Child(layout: process))
       do {
         try start(children.count - 1)
@@ -89,7 +93,7 @@ package final class Supervisor {
 
   /// Stops the processes that a new layout lacks, and moves their files aside.
   private func retire(absentFrom layout: ClusterLayout) {
-    let named = Set(layout.processes.map(\.name))
+    let named = Set(layout.supervised.map(\.name))
     for index in children.indices where !children[index].isRetired && !named.contains(children[index].layout.name) {
       children[index].isRetired = true
       children[index].retry?.cancel()
@@ -98,7 +102,9 @@ package final class Supervisor {
         continue
       }
       process.signal(SIGTERM)
-      children[index].retry = LoopTimer(afterMilliseconds: 5000) { [weak self] in
+      let isServer = children[index].layout.role == ProcessLayout.serverRole
+      children[index].retry = LoopTimer(afterMilliseconds: isServer ? Self.serverGraceMilliseconds : 5000) {
+        [weak self] in
         self?.children[index].process?.signal(SIGKILL)
       }
     }
@@ -116,10 +122,13 @@ package final class Supervisor {
   package func stopAll(_ signal: Int32 = SIGINT, graceMilliseconds: Int = 5000) async {
     isStopping = true
     for child in children { child.retry?.cancel() }
-    for role in ["compute", "manager", "storage", "meta"] {
+    for role in ["compute", "manager", "storage", ProcessLayout.serverRole, "meta"] {
       let group = children.indices.filter { children[$0].layout.role == role }
-      for index in group { children[index].process?.signal(signal) }
-      let kill = LoopTimer(afterMilliseconds: graceMilliseconds) { [weak self] in
+      // mysqld ignores SIGINT, and takes longer than a node.
+      let isServer = role == ProcessLayout.serverRole
+      for index in group { children[index].process?.signal(isServer ? SIGTERM : signal) }
+      let kill = LoopTimer(afterMilliseconds: isServer ? Self.serverGraceMilliseconds : graceMilliseconds) {
+        [weak self] in
         for index in group { self?.children[index].process?.signal(SIGKILL) }
       }
       while group.contains(where: { children[$0].process != nil }) {
@@ -152,7 +161,7 @@ package final class Supervisor {
       return putAside(children[index].layout.name)
     }
     guard !isStopping else { return }
-    if status == .code(Int(removedExitCode)) {
+    if status == .code(Int(removedExitCode)), children[index].layout.role != ProcessLayout.serverRole {
       onEvent?("\(children[index].layout.name) was removed from the cluster; it is not started again")
       return
     }

@@ -12,7 +12,7 @@ import StorageNode
 @LoopActor
 package final class ClusterProbe {
   package let client: MetadataClient
-  private let channels: NodeChannels
+  package let channels: NodeChannels
 
   package init(client: MetadataClient, tls: TLSConfiguration) {
     self.client = client
@@ -23,9 +23,18 @@ package final class ClusterProbe {
     channels.close()
   }
 
-  package func report(timeoutMilliseconds: Int = 3000) async -> ClusterReport {
+  /// Whether the log has an acting manager, and it answers.
+  package func hasActiveManager() async -> Bool {
+    guard let manager = client.image.manager.nodeID.flatMap({ client.image.nodes[$0] }) else { return false }
+    return (try? await RPCHealth.isServing(channels[manager], timeoutMilliseconds: 3000)) == true
+  }
+
+  /// - Parameter only: restricts the report's nodes and shards to this shard. Its outages and warnings then mean nothing.
+  package func report(timeoutMilliseconds: Int = 3000, of only: ShardID? = nil) async -> ClusterReport {
     let image = client.image
-    let definitions = image.nodes.values.sorted { $0.id < $1.id }
+    let definitions = image.nodes.values.filter { node in
+      only.map { image.shards[$0]?.replicas.contains(node.id) == true } ?? true
+    }.sorted { $0.id < $1.id }
     let probes = definitions.map { definition in
       Task { @LoopActor in await self.ask(definition, in: image, timeoutMilliseconds) }
     }
@@ -36,12 +45,8 @@ package final class ClusterProbe {
       nodes.filter { $0.role == role && $0.shard == shard && $0.groupRole == "leader" }
         .max { ($0.term ?? 0) < ($1.term ?? 0) }?.name
     }
-    let shards = image.shards.values.sorted { $0.id < $1.id }.map { shard in
-      ClusterReport.Shard(
-        id: shard.id.rawValue, name: shard.name, leader: leader("storage", shard.id.rawValue),
-        replicas: shard.replicas.map { image.nodes[$0]?.name ?? String($0.rawValue) },
-        tablets: image.tabletCounts[shard.id] ?? 0,
-        shardClass: shard.shardClass)
+    let shards = image.shards.values.filter { $0.id == only ?? $0.id }.sorted { $0.id < $1.id }.map {
+      ClusterReport.Shard($0, leader: leader("storage", $0.id.rawValue), image)
     }
     let slots = image.streams.sortedSlots.map { slot in
       let lags = nodes.filter { $0.groupRole == "leader" }.compactMap { $0.slotLagBytes[slot.name] }
@@ -68,7 +73,8 @@ package final class ClusterProbe {
       id: definition.id.rawValue, name: definition.name, role: "\(definition.role)",
       address: "\(definition.host):\(definition.port)",
       postgresAddress: definition.postgresPort.map { "\(definition.host):\($0)" }, shard: shard?.id.rawValue,
-      state: "down", failure: definition.failure, drainSeconds: definition.drainSeconds)
+      state: "down", failure: definition.failure, drainSeconds: definition.drainSeconds,
+      mysql: shard?.mysql?.servers[definition.id].map { .init($0, state: "unknown") })
     let channel = channels[definition]
     do {
       switch definition.role {
@@ -86,9 +92,13 @@ package final class ClusterProbe {
         let status = try await StorageStatus.ask(channel, timeoutMilliseconds: timeout)
         node.groupRole = status.role
         node.term = status.term
-        node.commitIndex = status.commitIndex
-        node.appliedIndex = status.appliedIndex
-        node.lastIndex = status.lastIndex
+        if let server = status.mysql { node.mysql?.update(with: server) }
+        // Only the wrapper that serves reads the shard's log.
+        if status.mysql == nil || status.role == "leader" {
+          (node.commitIndex, node.appliedIndex, node.lastIndex) = (
+            status.commitIndex, status.appliedIndex, status.lastIndex
+          )
+        }
         node.metadataIndex = status.metadataIndex
         node.tablets = status.tablets
         (node.sizeBytes, node.slotLagBytes) = (status.sizeBytes, status.slotLagBytes)

@@ -44,8 +44,9 @@ extension ClusterReport {
     }
   }
 
+  /// MySQL shards are no such groups.
   var groups: [Group] {
-    shards.map { shard in
+    shards.filter { !$0.isMySQL }.map { shard in
       Group(shard: shard.id, members: nodes.filter { $0.shard == shard.id }, hasLeader: shard.leader != nil)
     } + [Group(members: nodes.filter { $0.role == "meta" }, hasLeader: metadataLeader != nil)]
   }
@@ -53,6 +54,7 @@ extension ClusterReport {
   /// What an operator can do about a failed node. A group without a majority has its advice in `outages`.
   package func advice(for node: Node) -> String? {
     if node.role == "compute" { return "Start it, or: kunlog compute remove \(node.name)" }
+    if node.mysql != nil { return "Start it: without its wrapper, a MySQL server takes no part in a failover." }
     guard let group = groups.first(where: { $0.members.contains { $0.id == node.id } }), group.hasMajority else {
       return nil
     }

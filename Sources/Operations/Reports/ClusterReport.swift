@@ -35,6 +35,8 @@ package struct ClusterReport: Codable, Sendable {
     package var version: String?
     /// nil if it does not say.
     var zone: String?
+    /// Set for a wrapper.
+    package var mysql: MySQLServer?
     /// What is wrong with its disk or its clock.
     var warnings: [String] = []
     /// What it does not serve.
@@ -45,7 +47,7 @@ package struct ClusterReport: Codable, Sendable {
     var slotLagBytes: [String: UInt64] = [:]
 
     enum CodingKeys: String, CodingKey {
-      case id, name, role, address, shard, state, term, tablets, failure, version, zone
+      case id, name, role, address, shard, state, term, tablets, failure, version, zone, mysql
       case postgresAddress = "postgres_address"
       case groupRole = "group_role"
       case commitIndex = "commit_index"
@@ -66,10 +68,22 @@ package struct ClusterReport: Codable, Sendable {
     var tablets: Int
     /// The class of its storage.
     var shardClass: String
+    /// "SQLite" or "MySQL".
+    var kind: String
+    /// For a MySQL shard, as the metadata log has them. The primary is named by its wrapper; nil: during an election.
+    package var term: UInt64?
+    var primary: String?
 
     enum CodingKeys: String, CodingKey {
-      case id, name, leader, replicas, tablets
+      case id, name, leader, replicas, tablets, kind, term, primary
       case shardClass = "class"
+    }
+
+    init(_ shard: ShardDefinition, leader: String?, _ image: Image) {
+      func name(of node: NodeID) -> String { image.nodes[node]?.name ?? String(node.rawValue) }
+      (id, self.name, self.leader, replicas) = (shard.id.rawValue, shard.name, leader, shard.replicas.map(name))
+      (tablets, shardClass) = (image.tabletCounts[shard.id] ?? 0, shard.shardClass)
+      (kind, term, primary) = (shard.capabilities.kindName, shard.mysql?.term, shard.mysql?.primary.map(name))
     }
   }
 
@@ -105,17 +119,17 @@ package struct ClusterReport: Codable, Sendable {
   package var absences: [String] {
     nodes.filter { $0.state != "up" }.map {
       "\($0.name) at \($0.address) \($0.state == "down" ? "does not answer" : "is " + $0.state)."
-    } + nodes.filter { $0.groupRole == "preCandidate" }.map { "\($0.name) hears no leader." }
+    } + nodes.filter { $0.groupRole == "preCandidate" }.map { "\($0.name) hears no leader." } + serverAbsences
   }
 
   /// The report with what follows from the nodes' answers.
   func judged() -> ClusterReport {
     var report = self
-    report.outages = groups.filter { !$0.hasLeader }.map(\.outage) + nodes.flatMap(\.outages)
+    report.outages = groups.filter { !$0.hasLeader }.map(\.outage) + mysqlOutages + nodes.flatMap(\.outages)
     if !nodes.contains(where: { $0.role == "compute" && $0.state == "up" }) {
       report.outages.append("No compute node takes clients.")
     }
-    report.warnings = absences + nodes.flatMap(\.warnings)
+    report.warnings = absences + mysqlWarnings + nodes.flatMap(\.warnings)
     // A cluster in which no group has three members was made so on purpose.
     let wanted = min(3, groups.map(\.members.count).max() ?? 0)
     report.warnings += groups.filter { $0.members.count < wanted }.map(\.shortage)
@@ -162,8 +176,10 @@ package struct ClusterReport: Codable, Sendable {
     var lines = ["cluster \(clusterID): \(state), metadata log at \(metadataIndex)", table.text]
     for shard in shards {
       lines.append(
-        "shard \(shard.id) (\(shard.name)): \(isPast ? "" : "leader \(shard.leader ?? "none"), ")replicas \(shard.replicas.joined(separator: ", ")), "
-          + "\(shard.tablets) tablets" + (shard.shardClass == ShardClass.hot ? "" : ", class \(shard.shardClass)"))
+        "shard \(shard.id) (\(shard.name)): \(members(of: shard)), \(shard.tablets) tablets"
+          + (shard.shardClass == ShardClass.hot ? "" : ", class \(shard.shardClass)"))
+      // The warnings below have the problems.
+      lines += serverLines(of: shard.id, withProblems: false)
     }
     for zone in Set(nodes.compactMap(\.zone)).sorted() {
       lines.append("zone \(zone): " + nodes.filter { $0.zone == zone }.map(\.name).joined(separator: ", "))
@@ -175,6 +191,13 @@ package struct ClusterReport: Codable, Sendable {
     }
     if isBackgroundPaused == true { lines.append(BackgroundWork.pauseNotice()) }
     return (lines + outages + warnings).joined(separator: "\n")
+  }
+
+  private func members(of shard: Shard) -> String {
+    guard let term = shard.term else {
+      return (isPast ? "" : "leader \(shard.leader ?? "none"), ") + "replicas \(shard.replicas.joined(separator: ", "))"
+    }
+    return shard.isLeftOut ? "MySQL, left out of the backup" : "MySQL, term \(term), primary \(shard.primary ?? "none")"
   }
 }
 
@@ -195,17 +218,14 @@ extension ClusterReport {
     self.init(
       clusterID: image.clusterID?.hexadecimal ?? "", metadataIndex: image.index, metadataLeader: nil,
       nodes: image.nodes.values.sorted { $0.id < $1.id }.map { definition in
-        Node(
+        let shard = image.shards.values.first { $0.replicas.contains(definition.id) }
+        return Node(
           id: definition.id.rawValue, name: definition.name, role: "\(definition.role)",
           address: "\(definition.host):\(definition.port)",
           postgresAddress: definition.postgresPort.map { "\(definition.host):\($0)" },
-          shard: image.shards.values.first { $0.replicas.contains(definition.id) }?.id.rawValue, state: "",
-          failure: definition.failure, drainSeconds: definition.drainSeconds)
+          shard: shard?.id.rawValue, state: "", failure: definition.failure, drainSeconds: definition.drainSeconds,
+          mysql: shard?.mysql?.servers[definition.id].map { MySQLServer($0, state: "") })
       },
-      shards: image.shardSummaries.map {
-        Shard(
-          id: $0.id, name: $0.name, leader: nil, replicas: $0.replicas, tablets: $0.tablets,
-          shardClass: $0.shardClass)
-      }, isPast: true)
+      shards: image.shards.values.sorted { $0.id < $1.id }.map { Shard($0, leader: nil, image) }, isPast: true)
   }
 }

@@ -10,7 +10,7 @@ extension ClusterDescription {
   private static let derived: Set = [
     "node-id", "name", "cluster-id", "listen", "certificate", "key", "authority", "existing", "parent", "metrics-port",
     "data", "member",
-    "join", "shard", "metadata", "postgres", "mysql", "quickstart",
+    "join", "shard", "metadata", "postgres", "mysql", "quickstart", "mysql-server-file",
   ]
 
   init(file path: String) throws {
@@ -82,14 +82,30 @@ extension ClusterDescription {
         throw all.failure(key, "shards have numbers from 1 on: [shards.1].")
       }
       let section = try all.section(key)
-      try section.allow(["machines", "class"])
+      try section.allow(["machines", "class", "mysql"])
       let shardClass = try section.value("class", "a lower-case name, such as \"cold\"") {
         $0.string.flatMap { ShardClass.isName($0) ? $0 : nil }
       }
+      let machines = try machines(in: section, replicates: true)
+      let servers = try Self.servers(in: section, count: machines.count)
       shards[number] = Shard(
-        machines: try machines(in: section, replicates: true), shardClass: shardClass ?? ShardClass.hot)
+        machines: machines, shardClass: shardClass ?? (servers.isEmpty ? ShardClass.hot : ShardClass.mysql),
+        servers: servers)
+    }
+    let servers = shards.values.flatMap(\.servers).map(\.server)
+    guard Set(servers).count == servers.count else {
+      throw file.failure("shards", "two shards name the same MySQL server.")
     }
     guard !shards.isEmpty else { throw file.failure("shards", "a cluster needs a shard: add [shards.1].") }
+  }
+
+  /// The servers of a MySQL shard; empty for another shard.
+  private static func servers(in section: ConfigurationFile, count: Int) throws -> [MySQLServerURL] {
+    let texts = try section.value("mysql", "a list of \(count) URLs, one for each of the shard's machines") {
+      value -> [String]? in
+      value.array.map { $0.compactMap(\.string) }.flatMap { $0.count == count ? $0 : nil }
+    }
+    do { return try texts.map(MySQLServerURL.list) ?? [] } catch { throw section.failure("mysql", "\(error)") }
   }
 
   /// All machines, unless the section lists some.

@@ -18,9 +18,24 @@ function nodes(members) {
   }));
 }
 
+/** The wrappers of a MySQL shard, each with its server. The notices above the shards have the servers' problems. */
+function servers(members) {
+  return h("ul.nodes", members.map((node) => {
+    const { state, address, lag_seconds: lag, problem } = node.mysql;
+    const color = state === "" ? "" : ["primary", "replica"].includes(state) && !problem ? "good" : "bad";
+    return h("li", { "data-node": node.name },
+      h(`span.dot.${color}`),
+      objectLink("node", node.id, node.name),
+      node.state === "up" && tag(state, state === "replica" && !problem ? undefined : color),
+      node.state !== "up" && node.state !== "" && tag(node.state, "bad"),
+      node.failure && tag("failed", "bad"),
+      h("span.soft.number", lag > 0 ? `${address} · ${lag} s behind` : address));
+  }));
+}
+
 /** Without `shard`, the group is that of the metadata log. */
 function switchButton(members, shard) {
-  const followers = members.filter((node) => node.group_role === "follower");
+  const followers = members.filter((node) => node.mysql ? node.mysql.state === "replica" : node.group_role === "follower");
   const choice = () => h("label", "New leader", h("select", { name: "to" }, followers.map((node) => h("option", { value: node.id }, node.name))));
   const question = `Switch the leader of ${shard ? `shard ${shard}` : "the metadata log"}?`;
   const button = followers.length > 0 && action("Switch leader", question, { action: "switch-leader", shard, to: followers[0].id }, choice);
@@ -37,14 +52,16 @@ function shardCard(shard, report, largest) {
         h("span.soft.number", [tablet.per_second >= 0.1 && rate(tablet.per_second), size(tablet.size_bytes)].filter(Boolean).join(" · "))),
       tablet.size_bytes != null && meter(tablet.size_bytes / largest)));
   const members = report.nodes.filter((node) => node.shard === shard.id);
+  const isMySQL = known?.kind === "MySQL";
   const more = (known?.tablets ?? 0) - tablets.length;
   return h("article.card.stack", { "data-shard": shard.id },
     h("div.row",
       h("h3.grow", `Shard ${shard.id}`),
-      known && known.class !== "hot" && tag(known.class),
+      isMySQL && tag(`MySQL, term ${known.term}`),
+      known && known.class !== (isMySQL ? "mysql" : "hot") && tag(known.class),
       shard.is_draining && tag("draining", "warn"),
       shard.size_bytes != null && h("span.soft.number", `${size(shard.size_bytes)} · ${size(shard.free_bytes)} free`)),
-    nodes(members),
+    isMySQL ? servers(members) : nodes(members),
     switchButton(members, shard.id),
     h("ul.tablets", tablets, tablets.length === 0 && h("li.soft", "No tables."),
       more > 0 && h("li.soft", h("a", { href: address("objects") }, `and ${count(more, "more tablet")}`))));

@@ -31,6 +31,8 @@ package struct StorageStatus: Sendable, Hashable {
   package var awaitedNodes: [NodeID]
   /// How much of the log each replication slot still needs.
   package var slotLagBytes: [String: UInt64] = [:]
+  /// Set by a wrapper.
+  package var mysql: Kunlog_Storage_V1_MySQLServerStatus?
 
   /// Asks a storage node.
   @LoopActor
@@ -44,6 +46,7 @@ package struct StorageStatus: Sendable, Hashable {
       openTransactions: Int(wire.openTransactions), space: DiskSpace(wire),
       featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel,
       setAside: wire.setAsideTabletIds.map { TabletID(rawValue: $0) },
-      awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) }, slotLagBytes: wire.slotLagBytes)
+      awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) }, slotLagBytes: wire.slotLagBytes,
+      mysql: wire.hasMysql ? wire.mysql : nil)
   }
 }

@@ -21,6 +21,10 @@ struct ClusterApply: AsyncParsableCommand {
   var yes = false
   @Option(name: .long, help: "Give up when a step has taken this many seconds.")
   var timeout: UInt16 = 600
+  @Option(
+    name: .long,
+    help: "For new MySQL shards: a file with the servers' password (default: the variable KUNLOG_MYSQL_PASSWORD).")
+  var mysqlPasswordFile: String?
   @Argument(help: "The TOML file that describes the cluster's machines and nodes.", completion: .file())
   var description: String
 
@@ -33,6 +37,9 @@ struct ClusterApply: AsyncParsableCommand {
     StandardStream.output.write((plan.isEmpty ? ["The nodes are as described."] : plan).map { $0 + "\n" }.joined())
     guard !dryRun else { return }
     try await change.checkMachines()
+    try await change.prepareMySQLShards {
+      try MySQLPassword.read(file: mysqlPasswordFile, option: "--mysql-password-file")
+    }
     if !change.leaving.isEmpty, !yes {
       StandardStream.output.write("To remove these nodes for ever, type yes: ")
       guard readLine()?.lowercased() == "yes" else {

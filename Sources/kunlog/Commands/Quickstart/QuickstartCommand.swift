@@ -12,7 +12,7 @@ struct QuickstartCommand: AsyncParsableCommand {
       Connect with: psql -h 127.0.0.1 -p 5401 -U abc postgres   (password abc)
       The data directory is kept when the cluster stops, so your data is still there at the next start.
       """,
-    subcommands: [QuickstartStart.self, QuickstartStop.self, QuickstartStatus.self],
+    subcommands: [QuickstartStart.self, QuickstartStop.self, QuickstartStatus.self, QuickstartServer.self],
     defaultSubcommand: QuickstartStart.self)
 }
 

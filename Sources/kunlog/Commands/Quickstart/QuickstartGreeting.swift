@@ -1,3 +1,4 @@
+import CommandSupport
 import Deployment
 import EventLoop
 
@@ -33,7 +34,25 @@ enum QuickstartGreeting {
     if let port = layout.metricsPort {
       lines.append("  curl http://\(host):\(port)/metrics      # of meta-1; docs/guides/monitoring.md")
     }
-    lines.append(isDetached ? "  \(directory.command("quickstart stop"))" : "Ctrl-C stops everything.")
+    if isDetached { lines.append("  \(directory.command("quickstart stop"))") }
+    lines += mysqlLines(layout, directory)
+    if !isDetached { lines.append("Ctrl-C stops everything.") }
     return lines.joined(separator: "\n")
+  }
+
+  private static func mysqlLines(_ layout: ClusterLayout, _ directory: ClusterDirectory) -> [String] {
+    guard let first = layout.ownMySQLShards.first else { return [] }
+    func ports(of shard: UInt32) -> [String] {
+      (layout.mysqlServers ?? []).filter { $0.shard == shard }.map { String($0.port) }
+    }
+    let options = ShellWord.quoted(QuickstartMySQL(directory).readerFile)
+    return layout.ownMySQLShards.map {
+      "Shard \($0) is a MySQL shard, with servers on: \(ports(of: $0).joined(separator: ", "))."
+    } + [
+      "  CREATE TABLE t (id int PRIMARY KEY) WITH (shard = \(first));      -- in psql: a table in MySQL",
+      "  \(directory.command("table move TABLE --to \(first)"))",
+      "  mysql --defaults-file=\(options) -P \(ports(of: first).last ?? "") postgres"
+        + "      # reads a server; cluster status says which are replicas",
+    ]
   }
 }

@@ -31,7 +31,9 @@ final class QuickstartSession {
     supervisor = Supervisor(layout: layout, directory: directory)
   }
 
-  func run(password: QuickstartPassword, consolePort: Int?, writesToLog: Bool) async throws {
+  func run(password: QuickstartPassword, consolePort: Int?, mysqlShards: QuickstartMySQLShards, writesToLog: Bool)
+    async throws
+  {
     let lock = try lockDirectory()
     try directory.writePID(getpid(), name: "supervisor")
     unlink(directory.readyFile)
@@ -55,13 +57,15 @@ final class QuickstartSession {
       client.stop()
     }
     do {
-      say("Starting \(layout.processes.count) processes in \(directory.path) …")
+      say("Starting \(layout.supervised.count) processes in \(directory.path) …")
       // Remote clients must not get in before the default password is replaced.
       try supervisor.startAll(exceptRole: layout.acceptsRemoteClients == true ? "compute" : nil)
+      client.start()
       try await register(client)
+      let hasNewShards = try await add(mysqlShards, client)
       let origin = try await password.apply(client, layout: layout, directory: directory)
       try supervisor.startAll()
-      try await becomeReady(client)
+      try await becomeReady(client, hasNewShards: hasNewShards)
       try Data().write(to: URL(filePath: directory.begunFile))
       console = try await QuickstartConsole(directory: directory).start(
         client, remoteHost: layout.clientHost, port: consolePort)
@@ -120,13 +124,32 @@ final class QuickstartSession {
 
   /// Registers all nodes in the metadata log.
   private func register(_ client: MetadataClient) async throws {
-    client.start()
     let verifier = RoleVerifier.make(password: Bootstrap.password)
     try await Bootstrap(layout: layout, client: client, role: Bootstrap.role, roleVerifier: verifier).run()
   }
 
+  /// Adds MySQL shards until there are as many as asked for. Returns whether it added any.
+  private func add(_ wanted: QuickstartMySQLShards, _ client: MetadataClient) async throws -> Bool {
+    guard let program = layout.mysqld, layout.ownMySQLShards.count < wanted.count else { return false }
+    try await client.catchUp(timeoutMilliseconds: 30_000)
+    try MySQLShardSetup.checkLevel(client.image)
+    say("Initializing MySQL servers with \(program) …")
+    let mysql = QuickstartMySQL(directory)
+    try await mysql.initialize(with: program)
+    for _ in layout.ownMySQLShards.count..<wanted.count {
+      if isStopping { throw StopRequest() }
+      try await QuickstartGrowth(directory.path).addOwnMySQLShard(servers: wanted.servers, client.image)
+    }
+    try mysql.removeTemplate()
+    layout = try directory.requireLayout()
+    supervisor.follow(layout)
+    try await register(client)
+    try await client.catchUp(timeoutMilliseconds: 30_000)
+    return true
+  }
+
   /// Waits until each compute node accepts clients and each shard has a leader.
-  private func becomeReady(_ client: MetadataClient) async throws {
+  private func becomeReady(_ client: MetadataClient, hasNewShards: Bool) async throws {
     for process in layout.processes {
       // A draining node accepts no clients.
       guard let port = process.postgresPort,
@@ -145,6 +168,7 @@ final class QuickstartSession {
       }
     }
     try await awaitLeaders(client)
+    try await awaitPrimaries(client, areNew: hasNewShards)
   }
 
   /// After a restart it gives up soon: a cluster must also start with a shard that needs repair.
@@ -153,10 +177,32 @@ final class QuickstartSession {
     defer { probe.close() }
     let seconds: UInt64 = access(directory.begunFile, F_OK) == 0 ? 3 : 30
     let deadline = Loop.now + seconds * 1_000_000_000
-    while Loop.now < deadline, await probe.report(timeoutMilliseconds: 500).shards.contains(where: { $0.leader == nil })
+    while Loop.now < deadline,
+      await probe.report(timeoutMilliseconds: 500).shards.contains(where: { $0.leader == nil && $0.term == nil })
     {
       if isStopping { throw StopRequest() }
       try await loopSleep(milliseconds: 20)
+    }
+  }
+
+  /// MySQL servers take longer to start than nodes. Only new shards must serve: an older one may need repair.
+  private func awaitPrimaries(_ client: MetadataClient, areNew: Bool) async throws {
+    let probe = ClusterProbe(client: client, tls: tls)
+    defer { probe.close() }
+    let deadline = Loop.now + (areNew ? 180 : 30) * 1_000_000_000
+    for shard in layout.ownMySQLShards where client.image.shards[ShardID(rawValue: shard)] != nil {
+      while true {
+        if isStopping { throw StopRequest() }
+        let report = await probe.report(timeoutMilliseconds: 500, of: ShardID(rawValue: shard))
+        if report.shards.first?.leader != nil, report.nodes.allSatisfy({ $0.mysql?.isReplicating == true }) { break }
+        guard Loop.now < deadline else {
+          let text = (["Shard \(shard) is not ready:"] + report.serverLines(of: shard)).joined(separator: "\n")
+          if areNew { throw CommandFailure(description: text) }
+          say(text)
+          break
+        }
+        try await loopSleep(milliseconds: 100)
+      }
     }
   }
 

@@ -62,6 +62,8 @@ struct QuickstartStart: AsyncParsableCommand {
   )
   var passwordFile: String?
 
+  @OptionGroup var mysqlShards: QuickstartMySQLShards
+
   @OptionGroup var failover: FailoverOption
 
   @Flag(name: .long, help: .hidden)
@@ -82,19 +84,23 @@ struct QuickstartStart: AsyncParsableCommand {
         directory: directory, nodePort: nodePort, postgresPort: postgresPort, mysqlPort: mysqlPort,
         metricsPort: metricsPort,
         maxConnections: maxConnections, computeLoops: computeLoops, failoverTimeoutMilliseconds: failover.milliseconds,
-        remoteClients: remoteClients, fresh: fresh
+        remoteClients: remoteClients, wantsMySQLShard: mysqlShards.count > 0, fresh: fresh
       )
       .prepare()
     }
     let layout = try directory.requireLayout()
     if detach {
-      let command = ["quickstart", "start", "--supervise"] + (consolePort.map { ["--console-port", "\($0)"] } ?? [])
+      let command =
+        ["quickstart", "start", "--supervise"] + mysqlShards.words
+        + (consolePort.map { ["--console-port", "\($0)"] } ?? [])
       password.export()
-      try await DetachedSupervisor(directory: directory, command: command).start()
+      try await DetachedSupervisor(directory: directory, command: command).start(
+        timeoutSeconds: layout.mysqld == nil ? 60 : 600)
       print(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: true, logsIn: true))
     } else {
       try await QuickstartSession(directory: directory, layout: layout, isInTerminal: !supervise && isatty(1) == 1)
-        .run(password: password, consolePort: consolePort.map(Int.init), writesToLog: supervise)
+        .run(
+          password: password, consolePort: consolePort.map(Int.init), mysqlShards: mysqlShards, writesToLog: supervise)
     }
   }
 }
@@ -110,6 +116,7 @@ struct QuickstartPreparation {
   var computeLoops: Int?
   var failoverTimeoutMilliseconds: UInt64?
   var remoteClients: Bool
+  var wantsMySQLShard: Bool
   var fresh: Bool
 
   func prepare() async throws {
@@ -122,10 +129,18 @@ struct QuickstartPreparation {
       throw ValidationError(
         "\(directory.path) belongs to a cluster on real machines, not to a quick start. Choose another --data.")
     }
+    // Before anything is erased.
+    let former = fresh ? nil : try directory.loadLayout()
+    let needsServers = wantsMySQLShard || former?.ownMySQLShards.isEmpty == false
+    let mysqld = needsServers ? try await QuickstartMySQL.findProgram(former: former?.mysqld) : nil
     if fresh { try directory.erase() }
     try directory.createFolders()
     let isNew = try directory.loadLayout() == nil
     var layout = try existingOrNewLayout()
+    if mysqld != layout.mysqld {
+      layout.mysqld = mysqld
+      try directory.save(layout)
+    }
     if remoteClients != (layout.acceptsRemoteClients == true) {
       layout.acceptsRemoteClients = remoteClients
       try directory.save(layout)
@@ -162,7 +177,7 @@ struct QuickstartPreparation {
       layout.failoverTimeoutMilliseconds = failoverTimeoutMilliseconds
       try directory.save(layout)
     }
-    for process in layout.processes {
+    for process in layout.supervised {
       if let pid = directory.runningProcess(process.name) {
         throw ValidationError(
           "\(process.name) of \(directory.path) is still running (process \(pid)), without its supervisor. "
@@ -207,7 +222,7 @@ struct QuickstartPreparation {
 
   @LoopActor
   private func checkPorts(_ layout: ClusterLayout) throws {
-    for process in layout.processes {
+    for process in layout.supervised {
       for (port, option) in [
         (process.port, "--node-port"), (process.postgresPort, "--postgres-port"),
         (process.mysqlPort, "--mysql-port"), (process.metricsPort, "--metrics-port"),

@@ -32,11 +32,11 @@ struct QuickstartStatus: AsyncParsableCommand {
     let directory = location.directory
     let layout = try directory.requireLayout()
     var report = Report(data: directory.path, processes: [])
-    for process in layout.processes {
+    for process in layout.supervised {
       let pid = directory.runningProcess(process.name)
-      var ports = ["grpc": process.port]
+      var ports = [process.role == ProcessLayout.serverRole ? "mysql" : "grpc": process.port]
       ports["postgres"] = process.postgresPort
-      ports["mysql"] = process.mysqlPort
+      if let port = process.mysqlPort { ports["mysql"] = port }
       ports["metrics"] = process.metricsPort
       let accepts =
         pid == nil

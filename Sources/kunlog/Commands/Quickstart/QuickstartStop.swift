@@ -19,7 +19,7 @@ struct QuickstartStop: AsyncParsableCommand {
 extension ClusterDirectory {
   /// Ends the supervisor and its nodes, and says how that went; nil if none was running.
   func stopProcesses() async throws -> String? {
-    let names = ["supervisor"] + (try loadLayout()?.processes.map(\.name) ?? [])
+    let names = ["supervisor"] + (try loadLayout()?.supervised.map(\.name) ?? [])
     let pids = { names.compactMap { runningProcess($0) } }
     guard !pids().isEmpty else {
       return nil

@@ -15,7 +15,7 @@ struct ShardRemove: AsyncParsableCommand {
     discussion: """
       The shard must have no tables, moves or transactions; kunlog shard drain N empties it. The IDs of the removed \
       shard and its nodes are never reused. A quickstart cluster stops the shard's nodes and keeps their files in \
-      DIR/removed. In other clusters, stop the nodes yourself.
+      DIR/removed. In other clusters, stop the nodes yourself. Your MySQL servers keep running, and keep their data.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -42,13 +42,19 @@ struct ShardRemove: AsyncParsableCommand {
       return try await endProcesses(ShardID(rawValue: number), nodes: [])
     }
     let id = try image.requireShard(shard)
-    if !lost, image.tabletCounts[id] == nil { try await checkTransactions(image, id) }
-    if !id.hasRows(in: image) { try await checkReaders(of: id, client) }
+    if !lost, image.tabletCounts[id] == nil, image.shards[id]?.isLeftOut != true {
+      try await checkTransactions(image, id)
+    }
+    if !id.hasRows(in: image), image.shards[id]?.mysql == nil { try await checkReaders(of: id, client) }
     let nodes = (image.shards[id]?.replicas ?? []).compactMap { image.nodes[$0]?.name }
     do throws(MetadataError) {
       _ = try await client.append([.shard(.remove(id))])
     } catch { throw CommandFailure(description: "Cannot remove shard \(id): \(error.forOperators)") }
     print("shard \(id) is removed")
+    let own = try cluster.data.flatMap { try ClusterDirectory(path: $0).loadLayout() }?.ownMySQLShards ?? []
+    if let servers = image.shards[id]?.mysql?.sortedServers, !servers.isEmpty, !own.contains(id.rawValue) {
+      print("Its MySQL servers stay as they are: \(servers.map(\.server.description).joined(separator: ", "))")
+    }
     try await endProcesses(id, nodes: nodes)
   }
 
@@ -133,7 +139,7 @@ struct ShardRemove: AsyncParsableCommand {
       if !nodes.isEmpty { print("End its storage nodes: \(nodes.joined(separator: ", ")). Nothing needs their files.") }
       return
     }
-    let processes = layout.processes.filter { $0.role == "storage" && $0.shard == id.rawValue }
+    let processes = layout.supervised.filter { $0.shard == id.rawValue }
     let end = try await QuickstartGrowth.end(processes, in: ClusterDirectory(path: data), what: "The shard")
     if let end { print(end) }
   }

@@ -16,7 +16,8 @@ struct ShardSet: AsyncParsableCommand {
     discussion: """
       A commit always needs a majority of the replicas. If too few followers confirm in time, the client gets \
       SQLSTATE 08007 (outcome unknown). Kunlog never lowers the required number of followers automatically. Without \
-      options, the command prints the current values.
+      options, the command prints the current values. In a MySQL shard, the level is the number of semi-synchronous \
+      acknowledgements.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -45,7 +46,9 @@ struct ShardSet: AsyncParsableCommand {
     let wanted = Fullsync(
       level: fullsyncConsistencyLevel ?? present.level,
       timeoutMilliseconds: fullsyncTimeout?.milliseconds ?? present.timeoutMilliseconds)
-    if wanted.level > present.level { try await checkVoters(wanted.level, of: id, client) }
+    if wanted.level > present.level, client.image.capabilities(of: id).hasRaftGroup {
+      try await checkVoters(wanted.level, of: id, client)
+    }
     do throws(MetadataError) {
       if wanted != present { _ = try await client.append([.shard(.setFullsync(id, wanted))]) }
     } catch {

@@ -39,7 +39,7 @@ struct StorageRemove: AsyncParsableCommand {
         print("\(found.name), which was no replica of any shard, is removed")
         return _ = try await QuickstartGrowth.endProcess(of: found.id, data: options.cluster.data)
       }
-      guard shard.replicas.count > 1 else {
+      guard shard.replicas.count > 1 || shard.mysql != nil else {
         throw CommandFailure(
           description:
             "\(found.name) is the last replica of shard \(shard.id): its tables would be lost. Add another one first "

@@ -22,7 +22,7 @@ struct StorageSetAddress: AsyncParsableCommand {
   func run() async throws {
     try await ShardReplicas.run(options) { client in
       let found = try client.image.requireStorageNode("\(node.id)")
-      if let shard = client.image.shard(of: found.id) {
+      if let shard = client.image.shard(of: found.id), shard.capabilities.hasRaftGroup {
         let group = try ShardReplicas(options, client, shard.id)
         defer { group.close() }
         _ = try await group.goals.setAddress(found.id, to: node.metadataEndpoint)
