@@ -709,7 +709,7 @@ let package = Package(
           "Simulator", "CommandSupport", "Console", "Deployment", "Reports",
           "Backup", "CBuild", "Execution", "SQLPlan", "SystemCatalog", "OperationsWire",
           "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
-          "StorageModel", "StorageNode", "StorageWire", arguments, logging,
+          "MySQLClient", "StorageModel", "StorageNode", "StorageWire", "Wrapper", arguments, logging,
           .product(name: "TOMLKit", package: "TOMLKit"),
         ],
         swiftSettings: strict + unchecked + unoptimized + inRelease(staticLibraries),

@@ -6,14 +6,17 @@ import Glibc
 import Metadata
 import MetadataClient
 import Monitoring
+import MySQLClient
 import SQLite
 import SQLiteEngine
 import StorageNode
+import Wrapper
 
 /// `kunlog storage [run]`: one replica of one shard.
 struct StorageRun: RoleCommand {
   static let configuration = CommandConfiguration(
-    commandName: "run", abstract: "Run a storage node, which holds one replica of a shard.")
+    commandName: "run",
+    abstract: "Run a storage node, which holds one replica of a shard, or is the wrapper of a MySQL server.")
 
   @OptionGroup var node: NodeOptions
 
@@ -36,6 +39,14 @@ struct StorageRun: RoleCommand {
     help: "Join an existing shard: wait for 'kunlog storage add' or 'rebuild' to add this node.")
   var join = false
 
+  @Option(
+    name: .long,
+    help: """
+      Run as the wrapper of a MySQL server, without --member and --join. The file has two lines, \
+      mysql://USER@HOST:PORT and the password, and only its owner may read it.
+      """)
+  var mysqlServerFile: String?
+
   @OptionGroup var stopping: DrainOption
 
   @OptionGroup var memory: MemoryOption
@@ -43,6 +54,12 @@ struct StorageRun: RoleCommand {
   @OptionGroup var failover: FailoverOption
 
   func validate() throws {
+    if mysqlServerFile != nil {
+      guard member.isEmpty, !join else {
+        throw ValidationError("Omit --member and --join: a wrapper finds its shard's servers in the metadata log.")
+      }
+      return
+    }
     guard join != !member.isEmpty else {
       throw ValidationError(
         join
@@ -67,9 +84,19 @@ struct StorageRun: RoleCommand {
     return engine
   }
 
+  /// Returns once the image has all that the meta leader had after this call, however long the meta nodes are away.
+  @LoopActor
+  private static func awaitCatchUp(_ client: MetadataClient) async {
+    while (try? await client.catchUp()) == nil {
+      // Even a cancelled task must not return early: the caller would trust an old image.
+      await withCheckedContinuation { continuation in LoopTimer(afterMilliseconds: 200) { continuation.resume() } }
+    }
+  }
+
   func run(_ launch: NodeLaunch) async throws {
     memory.apply()
     if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
+    let server = try mysqlServerFile.map(MySQLServerFile.read)
     let address = try node.place.advertised()
     var configuration = StorageNodeConfiguration(
       clusterID: try node.cluster(), shardID: ShardID(rawValue: shard), nodeID: NodeID(rawValue: node.nodeID),
@@ -88,8 +115,11 @@ struct StorageRun: RoleCommand {
       metadata.endpointsFile = configuration.dataDirectory + "/meta-nodes"
       metadata.summaryReader = .replica(of: configuration.shardID)
       let client = MetadataClient(metadata)
-      let engine = SQLiteEngine(Self.engine(in: configuration.engineDirectory))
-      let storage = StorageNode(configuration, engine: engine, feed: FollowedMetadata(client))
+      let (engine, feed) = (Self.engine(in: configuration.engineDirectory), FollowedMetadata(client))
+      let wrapper = server.map {
+        Wrapper(configuration, server: $0, engine: engine, feed: feed) { await Self.awaitCatchUp(client) }
+      }
+      let storage = wrapper?.node ?? StorageNode(configuration, engine: SQLiteEngine(engine), feed: feed)
       let copy = MetadataCopy(of: client, configuration, server: storage.server)
       storage.onFailure = fail
       client.onOutdated = fail
@@ -97,12 +127,12 @@ struct StorageRun: RoleCommand {
         server: storage.server, drain: { await storage.drain(seconds: Int(stopping.drainSeconds)) },
         start: {
           client.start()
-          try await storage.start()
+          if let wrapper { try await wrapper.start() } else { try await storage.start() }
           copy.start()
         },
         stop: {
           await copy.flush()
-          await storage.stop()
+          if let wrapper { await wrapper.stop() } else { await storage.stop() }
           client.stop()
         },
         failureCode: { storage.isRemoved ? removedExitCode : 1 },
