@@ -317,7 +317,10 @@ let package = Package(
           ]),
         target(
           "MySQLStore",
-          ["Metadata", "MySQLClient", "MySQLTables", "Replica", "SQLTypes", "StorageEngine", "StorageNode", "TabletSQL"],
+          [
+            "Metadata", "MySQLClient", "MySQLTables", "Replica", "SQLTypes", "StorageEngine", "StorageNode",
+            "TabletSQL",
+          ],
           optimizedForSize),
         target(
           "Wrapper",

@@ -41,6 +41,8 @@ final class AcknowledgedSession: @unchecked Sendable {
       try connection.rows(statement + "SHOW GLOBAL STATUS LIKE 'Rpl\\_semi\\_sync\\_source\\_%'")
     }
     func value(_ name: String) -> String { rows.first { $0[0] == "Rpl_semi_sync_source_\(name)" }?[1] ?? "" }
-    return Counters(isOn: value("status") == "ON", acknowledged: UInt64(value("yes_tx")) ?? 0, unacknowledged: UInt64(value("no_tx")) ?? 0)
+    return Counters(
+      isOn: value("status") == "ON", acknowledged: UInt64(value("yes_tx")) ?? 0,
+      unacknowledged: UInt64(value("no_tx")) ?? 0)
   }
 }

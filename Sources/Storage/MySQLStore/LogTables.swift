@@ -32,7 +32,9 @@ struct LogTables {
   private let connection: MySQLConnection
   private let connections: StoreConnections
 
-  init(_ connection: MySQLConnection, _ connections: StoreConnections) { (self.connection, self.connections) = (connection, connections) }
+  init(_ connection: MySQLConnection, _ connections: StoreConnections) {
+    (self.connection, self.connections) = (connection, connections)
+  }
 
   /// Opens the transaction that begins a leadership, and returns the leadership's number. The caller commits it.
   func beginLeadership(of shard: ShardID, in cluster: ClusterID, term: UInt64) throws -> UInt64 {
@@ -49,14 +51,20 @@ struct LogTables {
       guard found.cluster == cluster.rawValue, found.shard == shard.rawValue else {
         throw SQLError(.objectNotInPrerequisiteState, "the server belongs to another cluster or shard")
       }
-      guard found.format == Self.format else { throw SQLError(.objectNotInPrerequisiteState, "a newer version of Kunlog has written _kunlog") }
-      guard found.term <= term else { throw SQLError(.objectNotInPrerequisiteState, "the server has reached term \(found.term) already") }
+      guard found.format == Self.format else {
+        throw SQLError(.objectNotInPrerequisiteState, "a newer version of Kunlog has written _kunlog")
+      }
+      guard found.term <= term else {
+        throw SQLError(.objectNotInPrerequisiteState, "the server has reached term \(found.term) already")
+      }
     } else {
       try connection.run(Self.creation)
     }
     let leadership = (found?.leadership ?? 0) + 1
-    var sql = Array("BEGIN; INSERT IGNORE INTO _kunlog.terms VALUES (\(term), @@server_uuid, @@global.gtid_executed); ".utf8)
-    sql.append(sql: "INSERT IGNORE INTO _kunlog.lease VALUES (1, 0); INSERT IGNORE INTO _kunlog.checkpoint VALUES (1, 0, ''); ")
+    var sql = Array(
+      "BEGIN; INSERT IGNORE INTO _kunlog.terms VALUES (\(term), @@server_uuid, @@global.gtid_executed); ".utf8)
+    sql.append(
+      sql: "INSERT IGNORE INTO _kunlog.lease VALUES (1, 0); INSERT IGNORE INTO _kunlog.checkpoint VALUES (1, 0, ''); ")
     sql.append(sql: "REPLACE INTO _kunlog.shard VALUES (1, ")
     sql.append(hexadecimal: cluster.rawValue)
     sql.append(sql: ", \(shard), \(term), \(leadership), \(Self.format))")
@@ -77,14 +85,17 @@ struct LogTables {
   /// The first and the last entry; 0 if there are none.
   func range() throws(MySQLFailure) -> (first: UInt64, last: UInt64) {
     var range = (first: UInt64(0), last: UInt64(0))
-    try connection.run(Array("SELECT MIN(position), MAX(position) FROM _kunlog.log".utf8)) { range = ($0.number(0), $0.number(1)) }
+    try connection.run(Array("SELECT MIN(position), MAX(position) FROM _kunlog.log".utf8)) {
+      range = ($0.number(0), $0.number(1))
+    }
     return range
   }
 
   /// The first entries of a range: at least one if there is any, and about as many as fit the limit.
   func entries(in range: ClosedRange<UInt64>, limitBytes: Int) throws(MySQLFailure) -> [CommittedEntry] {
     func rows(_ columns: String, through last: UInt64, limit: Int, each: (MySQLRow) -> Void) throws(MySQLFailure) {
-      let sql = "SELECT position, \(columns) FROM _kunlog.log WHERE position BETWEEN \(range.lowerBound) AND \(last) ORDER BY 1 LIMIT \(limit)"
+      let sql =
+        "SELECT position, \(columns) FROM _kunlog.log WHERE position BETWEEN \(range.lowerBound) AND \(last) ORDER BY 1 LIMIT \(limit)"
       try connection.run(Array(sql.utf8), each: each)
     }
     var (last, size, entries) = (UInt64(0), 0, [CommittedEntry]())
@@ -108,11 +119,13 @@ struct LogTables {
     defer { _ = try? connection.run("SET SESSION binlog_row_image = DEFAULT") }
     for table in ["log", "branches"] {
       // A DELETE by range would wait for the locks of prepared branches beyond it.
-      while case let positions = try connection.rows("SELECT position FROM _kunlog.\(table) WHERE position < \(index) LIMIT 500"),
+      while case let positions = try connection.rows(
+        "SELECT position FROM _kunlog.\(table) WHERE position < \(index) LIMIT 500"),
         !positions.isEmpty
       {
         let list = positions.compactMap { $0[0] }.joined(separator: ", ")
-        try connection.run("DELETE \(Self.byKey(table)) _kunlog.\(table) FROM _kunlog.\(table) WHERE position IN (\(list))")
+        try connection.run(
+          "DELETE \(Self.byKey(table)) _kunlog.\(table) FROM _kunlog.\(table) WHERE position IN (\(list))")
       }
     }
   }

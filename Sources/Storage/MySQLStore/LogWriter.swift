@@ -58,7 +58,9 @@ package final class LogWriter: @unchecked Sendable {
       switch entry.rows {
       case .commit(let changesets): try note(changesets, at: entry.logged.index)
       case .finish(let id, .commit, let changesets, let index):
-        if finished.insert(id).inserted, try !isCommitted(id, preparedAt: index) { try note(changesets, at: entry.logged.index) }
+        if finished.insert(id).inserted, try !isCommitted(id, preparedAt: index) {
+          try note(changesets, at: entry.logged.index)
+        }
       default: break
       }
     }
@@ -90,7 +92,8 @@ package final class LogWriter: @unchecked Sendable {
   }
 
   /// Sends the statement and what the body writes. Returns why MySQL has refused a part of it.
-  private func refusal(after statement: String, _ body: (inout RowWriter) throws(RowStoreFailure) -> Void) throws(RowStoreFailure)
+  private func refusal(after statement: String, _ body: (inout RowWriter) throws(RowStoreFailure) -> Void)
+    throws(RowStoreFailure)
     -> SQLError?
   {
     var writer = RowWriter(session.connection, connections)
@@ -118,7 +121,9 @@ package final class LogWriter: @unchecked Sendable {
         changeset.definitions.allSatisfy(description.shape.keepsRows)
       else { return nil }
       do throws(SQLError) {
-        return (table, description, try changeset.steps().compactMap { if case .rows(let rows) = $0 { rows } else { nil } })
+        return (
+          table, description, try changeset.steps().compactMap { if case .rows(let rows) = $0 { rows } else { nil } }
+        )
       } catch {
         throw .refused(error)
       }
@@ -132,7 +137,9 @@ package final class LogWriter: @unchecked Sendable {
   }
 
   private func note(_ changesets: [TabletChangeset], at index: UInt64) throws(RowStoreFailure) {
-    for (table, _, changes) in try tables(of: changesets) { table.note(StoredTable.Commit(index: index, changes: changes)) }
+    for (table, _, changes) in try tables(of: changesets) {
+      table.note(StoredTable.Commit(index: index, changes: changes))
+    }
   }
 
   // MARK: Branches
@@ -140,14 +147,18 @@ package final class LogWriter: @unchecked Sendable {
   private static func xid(_ id: some CustomStringConvertible) -> String { "'\(id)', '\(qualifier)'" }
 
   /// Returns why MySQL has refused the rows.
-  private func stageBranch(_ changesets: [TabletChangeset], at index: UInt64, after statement: String) throws(RowStoreFailure) -> SQLError? {
+  private func stageBranch(_ changesets: [TabletChangeset], at index: UInt64, after statement: String)
+    throws(RowStoreFailure) -> SQLError?
+  {
     try refusal(after: statement) { (writer) throws(RowStoreFailure) in
       try add(changesets, to: &writer)
       try writer.add("INSERT INTO _kunlog.branches VALUES (\(index))".utf8, rows: 1)
     }
   }
 
-  private func prepare(_ id: GlobalTransactionID, _ changesets: [TabletChangeset], at index: UInt64) throws(RowStoreFailure) -> SQLError? {
+  private func prepare(_ id: GlobalTransactionID, _ changesets: [TabletChangeset], at index: UInt64)
+    throws(RowStoreFailure) -> SQLError?
+  {
     let xid = Self.xid(id)
     try run("XA START \(xid)")
     if let error = try stageBranch(changesets, at: index, after: "DO 0") {
@@ -171,7 +182,9 @@ package final class LogWriter: @unchecked Sendable {
   /// Ends the branch of an entry that finishes a transaction, unless it has ended. Call it before the entry is applied.
   package func finish(_ rows: EntryRows) throws(RowStoreFailure) {
     guard case .finish(let id, let outcome, let changesets, let index) = rows else { return }
-    if branches.remove("\(id)") != nil { return try run("XA \(outcome == .commit ? "COMMIT" : "ROLLBACK") \(Self.xid(id))") }
+    if branches.remove("\(id)") != nil {
+      return try run("XA \(outcome == .commit ? "COMMIT" : "ROLLBACK") \(Self.xid(id))")
+    }
     guard outcome == .commit, try !isCommitted(id, preparedAt: index) else { return }
     // Another program has rolled the branch back. The log still has its rows.
     if let error = try stageBranch(changesets, at: index, after: "BEGIN") { throw connections.giveUp(error.message) }
@@ -180,7 +193,8 @@ package final class LogWriter: @unchecked Sendable {
 
   /// Rolls back the branches whose entries never reached the log. No coordinator was told that they are prepared.
   package func rollBackBranches(except prepared: Set<GlobalTransactionID>) throws(RowStoreFailure) {
-    for id in branches.subtracting(prepared.map(\.description)).sorted() where id.utf8.allSatisfy("0123456789-".utf8.contains) {
+    for id in branches.subtracting(prepared.map(\.description)).sorted()
+    where id.utf8.allSatisfy("0123456789-".utf8.contains) {
       try run("XA ROLLBACK \(Self.xid(id))")
       branches.remove(id)
     }

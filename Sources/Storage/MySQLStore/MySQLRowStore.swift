@@ -42,7 +42,9 @@ package final class MySQLRowStore: RowStore {
 
   package func tablet(_ id: TabletID) -> StoredTablet? { table(id)?.description.tablet }
 
-  package func version(of tablet: TabletID, at index: UInt64) -> (any TableVersion)? { table(tablet)?.version(at: index, connections) }
+  package func version(of tablet: TabletID, at index: UInt64) -> (any TableVersion)? {
+    table(tablet)?.version(at: index, connections)
+  }
 
   package func rowCheck(for definition: TabletRedefinition) throws(SQLError) -> (TabletRow) throws(SQLError) -> Void {
     try TableShape(definition).check
@@ -55,7 +57,9 @@ package final class MySQLRowStore: RowStore {
 
   /// Asks MySQL for `sizes`. Blocks.
   package func measure() throws(RowStoreFailure) {
-    let found = try connections.reading { (connection) throws(MySQLFailure) in try TableCatalog(connection: connection).tables(withSizes: true) }
+    let found = try connections.reading { (connection) throws(MySQLFailure) in
+      try TableCatalog(connection: connection).tables(withSizes: true)
+    }
     let sizes = descriptions.map { ($0.tablet.id, $0.place.flatMap { found[$0]?.sizeBytes } ?? 0) }
     measured.withLock { $0 = Dictionary(uniqueKeysWithValues: sizes) }
   }
@@ -75,7 +79,9 @@ package final class MySQLRowStore: RowStore {
   }
 
   /// The same with an existing table, which nothing else changes meanwhile.
-  private func changing(_ id: TabletID, _ body: (StoredTable, MySQLConnection) throws(RowStoreFailure) -> Void) throws(RowStoreFailure) {
+  private func changing(_ id: TabletID, _ body: (StoredTable, MySQLConnection) throws(RowStoreFailure) -> Void)
+    throws(RowStoreFailure)
+  {
     guard let table = table(id) else { return }
     try table.changing.withLock { (_) throws(RowStoreFailure) in
       try withSession { (session) throws(RowStoreFailure) in if self.table(id) === table { try body(table, session) } }
@@ -90,9 +96,12 @@ package final class MySQLRowStore: RowStore {
     }
   }
 
-  private func description(of tablet: StoredTablet, at place: TablePlace?) throws(RowStoreFailure) -> StoredTable.Description {
+  private func description(of tablet: StoredTablet, at place: TablePlace?) throws(RowStoreFailure)
+    -> StoredTable.Description
+  {
     do throws(SQLError) {
-      return .init(tablet: tablet, shape: try TableShape(tablet.definition), place: place, definedAt: tablet.appliedIndex)
+      return .init(
+        tablet: tablet, shape: try TableShape(tablet.definition), place: place, definedAt: tablet.appliedIndex)
     } catch {
       throw .refused(error)
     }
@@ -104,7 +113,9 @@ package final class MySQLRowStore: RowStore {
     guard table(tablet.id)?.description.place != nil else { return try create(tablet) }
     try changing(tablet.id) { (table, session) throws(RowStoreFailure) in
       let next = try description(of: tablet, at: table.description.place)
-      let (name, new, old) = (next.place!.sql, "\(Self.ownDatabase).new_\(tablet.id)", "\(Self.ownDatabase).old_\(tablet.id)")
+      let (name, new, old) = (
+        next.place!.sql, "\(Self.ownDatabase).new_\(tablet.id)", "\(Self.ownDatabase).old_\(tablet.id)"
+      )
       defer { _ = try? session.run("DROP TABLE IF EXISTS \(new), \(old)") }
       try defining { () throws(MySQLFailure) in try session.run(next.creation(as: new)) }
       var writer = RowWriter(session, connections)
@@ -147,11 +158,14 @@ package final class MySQLRowStore: RowStore {
     try changing(tablet.id) { (table, session) throws(RowStoreFailure) in
       let present = table.description
       var next = try description(of: tablet, at: present.place)
-      let (clauses, catalog) = (next.shape.table.indexChanges(from: present.shape.table), TableCatalog(connection: session))
+      let (clauses, catalog) = (
+        next.shape.table.indexChanges(from: present.shape.table), TableCatalog(connection: session)
+      )
       if clauses.isEmpty { next.definedAt = present.definedAt }
       try defining { () throws(MySQLFailure) in
         guard let place = next.place, !clauses.isEmpty else { return try catalog.write(next) }
-        try catalog.change(to: next, by: "ALTER TABLE \(place.sql) \(clauses.joined(separator: ", ")), COMMENT = '\(next.comment)'")
+        try catalog.change(
+          to: next, by: "ALTER TABLE \(place.sql) \(clauses.joined(separator: ", ")), COMMENT = '\(next.comment)'")
       }
       table.description = next
     }
@@ -160,7 +174,9 @@ package final class MySQLRowStore: RowStore {
   package func drop(_ tablet: TabletID) throws(RowStoreFailure) {
     try changing(tablet) { (table, session) throws(RowStoreFailure) in
       table.loseVersions()
-      try connections.requiring { () throws(MySQLFailure) in try TableCatalog(connection: session).drop(table.description) }
+      try connections.requiring { () throws(MySQLFailure) in
+        try TableCatalog(connection: session).drop(table.description)
+      }
       tables.withLock { $0[tablet] = nil }
     }
   }

@@ -66,7 +66,9 @@ final class PageCursor: RowCursor {
   private func take(_ changed: StoredVersion.EarlierRows) {
     let shape = version.shape
     var found = changed.all[exchange(&earlierCount, with: changed.all.count)...]
-    if last == nil, let keys = shape.keys(of: search) { found = ArraySlice(Set(keys).compactMap { changed.byKey[$0] ?? nil }) }
+    if last == nil, let keys = shape.keys(of: search) {
+      found = ArraySlice(Set(keys).compactMap { changed.byKey[$0] ?? nil })
+    }
     let new = found.filter { row in
       shape.mayFind(row, by: search) && last.map { shape.precedes($0, row, in: search) } != false
     }

@@ -55,7 +55,9 @@ struct PageQuery {
     return sql
   }
 
-  private func append(_ column: Int, _ comparison: RowSearch.Comparison, _ value: StoredValue, to sql: inout [UInt8]) throws(SQLError) {
+  private func append(_ column: Int, _ comparison: RowSearch.Comparison, _ value: StoredValue, to sql: inout [UInt8])
+    throws(SQLError)
+  {
     sql.append(sql: shape[column].name)
     // IS NULL would also find a zero date.
     guard !value.isNull else { return sql.append(sql: " <=> NULL") }
@@ -97,7 +99,9 @@ struct PageQuery {
 
 extension MySQLColumn {
   func appendComparedLiteral(_ value: StoredValue, to sql: inout [UInt8]) throws(SQLError) {
-    guard appendSearchLiteral(value, to: &sql) else { throw SQLError(.internalError, "MySQL cannot search column \(name) for a value") }
+    guard appendSearchLiteral(value, to: &sql) else {
+      throw SQLError(.internalError, "MySQL cannot search column \(name) for a value")
+    }
   }
 }
 

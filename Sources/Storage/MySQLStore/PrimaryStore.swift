@@ -20,7 +20,9 @@ package final class PrimaryStore: Sendable {
 
   /// Waits for the sessions of earlier leaders to end, and then for replicas to acknowledge the new leadership. They then have
   /// all that is on this server.
-  package init(_ connections: StoreConnections, shard: ShardID, cluster: ClusterID, term: UInt64, hasReplicas: Bool) throws {
+  package init(_ connections: StoreConnections, shard: ShardID, cluster: ClusterID, term: UInt64, hasReplicas: Bool)
+    throws
+  {
     let sessions = try (0..<MySQLRowStore.sessionCount).map { try connections.writer(named: "tables \($0)") }
     let log = try AcknowledgedSession(named: "log", hasReplicas: hasReplicas, connections)
     lease = try AcknowledgedSession(named: "lease", hasReplicas: hasReplicas, connections)
@@ -36,7 +38,9 @@ package final class PrimaryStore: Sendable {
   }
 
   /// Makes a write that replicas acknowledge. So no other server was the primary when it began. One thread may call it.
-  package func renewLease() throws(RowStoreFailure) { try lease.commit("UPDATE _kunlog.lease SET renewals = renewals + 1") }
+  package func renewLease() throws(RowStoreFailure) {
+    try lease.commit("UPDATE _kunlog.lease SET renewals = renewals + 1")
+  }
 
   /// See `ShardLog.entries`.
   package func entries(in range: ClosedRange<UInt64>, limitBytes: Int) throws(RowStoreFailure) -> [CommittedEntry] {
@@ -46,7 +50,9 @@ package final class PrimaryStore: Sendable {
   }
 
   package func checkpointIndex() throws(RowStoreFailure) -> UInt64 {
-    try connections.reading { (connection) throws(MySQLFailure) in try LogTables(connection, connections).checkpointIndex() }
+    try connections.reading { (connection) throws(MySQLFailure) in
+      try LogTables(connection, connections).checkpointIndex()
+    }
   }
 
   /// Deletes the entries before the index. The checkpoint must contain them, and the ends of the transactions that they prepare.

@@ -18,7 +18,9 @@ struct RowWriter {
   private var open: OpenStatement?
   private var expectedRows = 0
 
-  init(_ connection: MySQLConnection, _ connections: StoreConnections) { (self.connection, self.connections) = (connection, connections) }
+  init(_ connection: MySQLConnection, _ connections: StoreConnections) {
+    (self.connection, self.connections) = (connection, connections)
+  }
 
   /// Adds a statement that writes so many rows.
   mutating func add(_ statement: some Sequence<UInt8>, rows: Int = 0) throws(RowStoreFailure) {
@@ -55,7 +57,9 @@ struct RowWriter {
     let met = try connections.attempting { [connection] () throws(MySQLFailure) in try connection.run(text) }
     guard met != expected else { return }
     throw .refused(
-      SQLError(.dataCorrupted, "MySQL has \(met) of the \(expected) rows that are to be written; has another program changed them?"))
+      SQLError(
+        .dataCorrupted,
+        "MySQL has \(met) of the \(expected) rows that are to be written; has another program changed them?"))
   }
 
   private mutating func wrote(_ rows: Int) throws(RowStoreFailure) {
@@ -91,7 +95,8 @@ struct RowWriter {
       try shape.appendTuple(key, of: shape.table.key, to: &sql)
       return 1
     }
-    guard case let changed = new.indices.filter({ new[$0] != nil && shape.table.columns[$0] != nil }), !changed.isEmpty else { return 0 }
+    guard case let changed = new.indices.filter({ new[$0] != nil && shape.table.columns[$0] != nil }), !changed.isEmpty
+    else { return 0 }
     begin()
     for column in changed {
       sql.append(sql: (column == changed[0] ? "UPDATE \(table) SET " : ", ") + shape[column].name + " = ")
@@ -110,7 +115,8 @@ struct RowWriter {
       sql.append(sql: ", ")
     } else {
       begin()
-      sql.append(sql: "INSERT INTO \(table) (\(shape.table.columns.compactMap { $0?.name }.joined(separator: ", "))) VALUES ")
+      sql.append(
+        sql: "INSERT INTO \(table) (\(shape.table.columns.compactMap { $0?.name }.joined(separator: ", "))) VALUES ")
       open = .insert(into: table)
     }
     var separator = "("

@@ -48,7 +48,9 @@ package final class StoreConnections: Sendable {
     if close(because: reason.description) { onLoss(reason.description) }
     let cause = state.withLock { $0.reason ?? "" }
     return .lost(
-      SQLError(.serializationFailure, "the shard has lost its MySQL server \(address.text)", detail: cause, hint: "Retry the transaction."))
+      SQLError(
+        .serializationFailure, "the shard has lost its MySQL server \(address.text)", detail: cause,
+        hint: "Retry the transaction."))
   }
 
   /// Runs a body whose failure leaves the server in an unknown state.
@@ -59,7 +61,8 @@ package final class StoreConnections: Sendable {
   /// The same for a body that MySQL may refuse.
   func attempting<Value>(_ body: () throws(MySQLFailure) -> Value) throws(RowStoreFailure) -> Value {
     do throws(MySQLFailure) { return try body() } catch {
-      throw error.isConnectionLost ? giveUp(error) : .refused(SQLError(.systemError, "MySQL at \(address.text) answers: \(error)"))
+      throw error.isConnectionLost
+        ? giveUp(error) : .refused(SQLError(.systemError, "MySQL at \(address.text) answers: \(error)"))
     }
   }
 
@@ -76,7 +79,8 @@ package final class StoreConnections: Sendable {
   /// A connection for writes. Its lock makes it wait until the session of an earlier leader has ended, with all that it had sent.
   func writer(named name: String) throws(RowStoreFailure) -> MySQLConnection {
     let connection = try requiring { () throws(MySQLFailure) in try connect() }
-    let answer = try requiring { () throws(MySQLFailure) in try connection.rows("SELECT GET_LOCK('kunlog \(name)', -1)") }
+    let answer = try requiring { () throws(MySQLFailure) in try connection.rows("SELECT GET_LOCK('kunlog \(name)', -1)")
+    }
     guard answer == [["1"]] else { throw giveUp("the server does not grant the lock 'kunlog \(name)'") }
     return connection
   }
@@ -89,7 +93,8 @@ package final class StoreConnections: Sendable {
     do throws(MySQLFailure) { connection = if let idle { idle } else { try connect() } } catch {
       // A server that has no room for another session still serves the others.
       guard error.number == 1040 || error.number == 1203 else { throw giveUp(error) }
-      throw .refused(SQLError(.tooManyConnections, "MySQL at \(address.text) answers: \(error)", hint: "Raise its max_connections."))
+      throw .refused(
+        SQLError(.tooManyConnections, "MySQL at \(address.text) answers: \(error)", hint: "Raise its max_connections."))
     }
     defer { state.withLock { if $0.reason == nil { $0.idleReaders.append(connection) } } }
     return try attempting { () throws(MySQLFailure) in try body(connection) }

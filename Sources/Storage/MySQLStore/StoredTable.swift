@@ -55,7 +55,9 @@ final class StoredTable: Sendable {
     mutating func tidy() {
       versions.removeFirst(versions.prefix { $0.count == 0 }.count)
       guard let oldest = versions.first?.index, let newest = versions.last?.index else { return }
-      while first < commits.count, commits[first].index <= (commitBytes > StoredTable.maximumUndoBytes ? newest : oldest) {
+      while first < commits.count,
+        commits[first].index <= (commitBytes > StoredTable.maximumUndoBytes ? newest : oldest)
+      {
         (commitBytes, forgottenIndex) = (commitBytes - commits[first].memoryBytes, commits[first].index)
         commits[first] = Commit(index: forgottenIndex, changes: [])
         first += 1
@@ -73,7 +75,9 @@ final class StoredTable: Sendable {
   let changing = Mutex(())
   private let state: Mutex<State>
 
-  init(_ description: Description) { state = Mutex(State(description: description, name: description.place?.sql ?? "")) }
+  init(_ description: Description) {
+    state = Mutex(State(description: description, name: description.place?.sql ?? ""))
+  }
 
   var description: Description {
     get { state.withLock { $0.description } }
@@ -118,7 +122,8 @@ final class StoredTable: Sendable {
       guard state.epoch == epoch else {
         throw SQLError(
           .serializationFailure, "could not serialize access due to concurrent update",
-          detail: "Table \"\(state.description.shape.definition.table.name)\" was rewritten, truncated or moved since the snapshot.",
+          detail:
+            "Table \"\(state.description.shape.definition.table.name)\" was rewritten, truncated or moved since the snapshot.",
           hint: "Retry the transaction.")
       }
       guard state.forgottenIndex <= index else { throw Self.tooOld }
@@ -130,7 +135,8 @@ final class StoredTable: Sendable {
 
   static let tooOld = SQLError(
     SQLState(rawValue: "72000"), "snapshot too old",
-    detail: "A MySQL shard can undo \(maximumUndoBytes >> 20) MiB of a table's changes for a snapshot.", hint: "Retry the transaction.")
+    detail: "A MySQL shard can undo \(maximumUndoBytes >> 20) MiB of a table's changes for a snapshot.",
+    hint: "Retry the transaction.")
 
   // MARK: Names
 

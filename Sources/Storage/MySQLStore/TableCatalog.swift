@@ -18,7 +18,9 @@ struct TableCatalog {
 
   let connection: MySQLConnection
 
-  static func comment(of tablet: TabletID, definedAt index: UInt64) -> String { "Kunlog tablet \(tablet), entry \(index)" }
+  static func comment(of tablet: TabletID, definedAt index: UInt64) -> String {
+    "Kunlog tablet \(tablet), entry \(index)"
+  }
 
   /// Runs DDL that gives the table this description.
   func change(to next: StoredTable.Description, by statements: String) throws(MySQLFailure) {
@@ -40,7 +42,8 @@ struct TableCatalog {
   /// Records a change that needs no DDL.
   func write(_ description: StoredTable.Description, isNext: Bool = false) throws(MySQLFailure) {
     let tablet = description.tablet
-    let creation = TabletChange.create(tablet.id, tablet.definition.table, indexes: tablet.definition.indexes, generation: tablet.generation)
+    let creation = TabletChange.create(
+      tablet.id, tablet.definition.table, indexes: tablet.definition.indexes, generation: tablet.generation)
     guard let definition = try? creation.encoded() else {
       throw MySQLFailure(number: 0, sqlState: "HY000", message: "the definition is too large", isConnectionLost: false)
     }
@@ -52,7 +55,11 @@ struct TableCatalog {
     sql.append(sql: "\(description.definedAt), \(tablet.appliedIndex), ")
     sql.append(hexadecimal: definition)
     sql.append(sql: ", ")
-    if let refusal = tablet.refusal { sql.append(hexadecimal: refusal.utf8.prefix(4096)) } else { sql.append(sql: "NULL") }
+    if let refusal = tablet.refusal {
+      sql.append(hexadecimal: refusal.utf8.prefix(4096))
+    } else {
+      sql.append(sql: "NULL")
+    }
     sql.append(sql: ")")
     try connection.run(sql)
   }
@@ -107,25 +114,32 @@ struct TableCatalog {
       }
       found[id] = description
     }
-    for place in tables.keys where place.database == MySQLRowStore.ownDatabase { try connection.run("DROP TABLE \(place.sql)") }
+    for place in tables.keys where place.database == MySQLRowStore.ownDatabase {
+      try connection.run("DROP TABLE \(place.sql)")
+    }
     return Array(found.values)
   }
 
   /// A tablet's next row comes after its present one.
   private func rows() throws -> [(isNext: Bool, StoredTable.Description)] {
     var rows: [Result<(isNext: Bool, StoredTable.Description), any Error>] = []
-    let sql = "SELECT is_next, database_name, table_name, defined_at, applied_at, definition, refusal FROM _kunlog.tablets ORDER BY tablet, is_next"
+    let sql =
+      "SELECT is_next, database_name, table_name, defined_at, applied_at, definition, refusal FROM _kunlog.tablets ORDER BY tablet, is_next"
     try connection.run(Array(sql.utf8)) { row in
       rows.append(
         Result {
-          guard case .create(let id, let table, let indexes, let generation) = try TabletChange(encoded: row.bytes(5)) else {
+          guard case .create(let id, let table, let indexes, let generation) = try TabletChange(encoded: row.bytes(5))
+          else {
             throw SQLError(.dataCorrupted, "_kunlog.tablets has a damaged definition")
           }
           let definition = TabletRedefinition(table: table, indexes: indexes)
           var tablet = StoredTablet(id: id, definition: definition, generation: generation, appliedIndex: row.number(4))
           tablet.refusal = row.text(6)
           let place = TablePlace(database: row.text(1) ?? "", name: row.text(2) ?? "")
-          return (row.number(0) == 1, .init(tablet: tablet, shape: try TableShape(definition), place: place, definedAt: row.number(3)))
+          return (
+            row.number(0) == 1,
+            .init(tablet: tablet, shape: try TableShape(definition), place: place, definedAt: row.number(3))
+          )
         })
     }
     return try rows.map { try $0.get() }

@@ -3,7 +3,9 @@ import MySQLTables
 
 /// Chooses the names that tables have in MySQL.
 package enum TableNames {
-  private static let reservedDatabases = ["mysql", "sys", "information_schema", "performance_schema", MySQLRowStore.ownDatabase]
+  private static let reservedDatabases = [
+    "mysql", "sys", "information_schema", "performance_schema", MySQLRowStore.ownDatabase,
+  ]
 
   /// The name for a tablet's table, and the one to take if that is in use. nil: the image does not have the table.
   static func places(of tablet: TabletID, table id: ObjectID, in image: Image) -> [TablePlace]? {
@@ -16,7 +18,8 @@ package enum TableNames {
   }
 
   static func places(of tablet: TabletID, named name: String, in database: String) -> [TablePlace] {
-    let folder = MySQLTable.identifier(database, suffix: reservedDatabases.contains(database.lowercased()) ? "kunlog" : nil)
+    let folder = MySQLTable.identifier(
+      database, suffix: reservedDatabases.contains(database.lowercased()) ? "kunlog" : nil)
     return [nil, "\(tablet)"].map { TablePlace(database: folder, name: MySQLTable.identifier(name, suffix: $0)) }
   }
 }

@@ -17,7 +17,9 @@ final class TableShape: Sendable {
 
   init(_ definition: TabletRedefinition) throws(SQLError) {
     let table = try MySQLTable(definition.table, indexes: definition.indexes)
-    func places(_ test: (MySQLColumn) -> Bool) -> Set<Int> { Set(table.columns.indices.filter { table.columns[$0].map(test) == true }) }
+    func places(_ test: (MySQLColumn) -> Bool) -> Set<Int> {
+      Set(table.columns.indices.filter { table.columns[$0].map(test) == true })
+    }
     (self.definition, self.table) = (definition, table)
     access = TableAccess(
       key: table.key, indexes: table.indexes.map { TableAccess.Index(columns: $0.columns, isOrdered: $0.isOrdered) },
@@ -32,7 +34,9 @@ final class TableShape: Sendable {
   subscript(place: Int) -> MySQLColumn { table.columns[place]! }
 
   func check(_ row: TabletRow) throws(SQLError) {
-    guard row.count == table.columns.count else { throw SQLError(.internalError, "a row has other columns than its table") }
+    guard row.count == table.columns.count else {
+      throw SQLError(.internalError, "a row has other columns than its table")
+    }
     try table.check(row: row)
     try checkSize(of: row)
   }
@@ -62,7 +66,9 @@ final class TableShape: Sendable {
     for tuple in search.list?.tuples ?? [[]] {
       for (column, value) in zip(search.list?.columns ?? [], tuple) { row[column] = value }
       // 5.0 finds the key 5, but has other bytes.
-      guard table.key.allSatisfy({ !row[$0].isNull && !row[$0].isReal && (try? self[$0].check(row[$0])) != nil }) else { return nil }
+      guard table.key.allSatisfy({ !row[$0].isNull && !row[$0].isReal && (try? self[$0].check(row[$0])) != nil }) else {
+        return nil
+      }
       keys.append(access.key(of: row))
     }
     return keys

@@ -31,7 +31,9 @@ final class Housekeeping {
   private var tabletCount = 0
 
   init(_ store: PrimaryStore, _ machine: ShardStateMachine, _ engine: SQLiteEngine, logger: Logger) {
-    (self.store, self.machine, self.engine, self.logger, firstIndex) = (store, machine, engine, logger, store.firstIndex)
+    (self.store, self.machine, self.engine, self.logger, firstIndex) = (
+      store, machine, engine, logger, store.firstIndex
+    )
     timer = LoopTimer(everyMilliseconds: Self.lookMilliseconds) { [weak self] in self?.look() }
   }
 
@@ -79,7 +81,8 @@ final class Housekeeping {
     guard samples.contains(where: { $0.needed > firstIndex }) else { return }
     // What was no longer needed then had ended before the checkpoint.
     let checkpoint = try await thread.run { [store] in try store.checkpointIndex() }
-    guard let place = samples.lastIndex(where: { $0.time + Self.keptNanoseconds <= now && $0.applied <= checkpoint }) else { return }
+    guard let place = samples.lastIndex(where: { $0.time + Self.keptNanoseconds <= now && $0.applied <= checkpoint })
+    else { return }
     samples.removeFirst(place)
     guard case let first = min(samples[0].needed, machine.firstNeededIndex), first > firstIndex else { return }
     firstIndex = first

@@ -36,7 +36,10 @@ final class Leadership {
   var isWriting: Bool { writing != nil }
 
   /// - Parameter fail: must call `end`.
-  init(_ store: PrimaryStore, _ machine: ShardStateMachine, thread: WorkerThread, fail: @escaping @LoopActor (String) -> Void) {
+  init(
+    _ store: PrimaryStore, _ machine: ShardStateMachine, thread: WorkerThread,
+    fail: @escaping @LoopActor (String) -> Void
+  ) {
     (self.store, self.machine, self.thread, self.fail) = (store, machine, thread, fail)
     (lastIndex, commitIndex) = (store.lastIndex, store.lastIndex)
   }
@@ -44,7 +47,9 @@ final class Leadership {
   /// Applies the entries after the checkpoint, and ends the XA branches that are not prepared according to the log.
   func recover() async throws {
     while case let next = machine.appliedIndex + 1, next <= lastIndex {
-      let entries = try await thread.run { [store, lastIndex] in try store.entries(in: next...lastIndex, limitBytes: Self.batchBytes) }
+      let entries = try await thread.run { [store, lastIndex] in
+        try store.entries(in: next...lastIndex, limitBytes: Self.batchBytes)
+      }
       guard !entries.isEmpty else { throw SQLError(.dataCorrupted, "_kunlog.log lacks the entries from \(next) on") }
       for entry in entries {
         if case let rows = machine.rows(of: entry.payload), case .finish = rows {
@@ -53,12 +58,15 @@ final class Leadership {
         _ = try await machine.apply([entry])
       }
     }
-    try await thread.run { [store, prepared = machine.preparedIDs] in try store.writer.rollBackBranches(except: prepared) }
+    try await thread.run { [store, prepared = machine.preparedIDs] in
+      try store.writer.rollBackBranches(except: prepared)
+    }
   }
 
   /// See `ShardLog.propose`.
   func propose(
-    _ payload: [UInt8], onAppended: @LoopActor (UInt64) -> Void, then: @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void
+    _ payload: [UInt8], onAppended: @LoopActor (UInt64) -> Void,
+    then: @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void
   ) {
     guard payload.count <= PrimaryStore.maximumEntryBytes else {
       return then(.failure(.tooLarge(sizeBytes: payload.count, limitBytes: PrimaryStore.maximumEntryBytes)))
@@ -111,7 +119,9 @@ final class Leadership {
   /// Fails the proposals that are under way. The next leader finds out which of them the log has.
   func end() {
     hasEnded = true
-    for proposal in exchange(&written, with: []) + exchange(&waiting, with: []) { proposal.complete(.failure(.lostLeadership)) }
+    for proposal in exchange(&written, with: []) + exchange(&waiting, with: []) {
+      proposal.complete(.failure(.lostLeadership))
+    }
   }
 
   /// Returns once it no longer uses the state machine.

@@ -44,10 +44,13 @@ final class MySQLLog: ShardLog, PrimaryService {
   private var former: Leadership?
 
   init(
-    _ configuration: StorageNodeConfiguration, _ address: MySQLAddress, _ machine: ShardStateMachine, _ engine: SQLiteEngine,
+    _ configuration: StorageNodeConfiguration, _ address: MySQLAddress, _ machine: ShardStateMachine,
+    _ engine: SQLiteEngine,
     _ feed: any MetadataFeed
   ) {
-    (self.configuration, self.address, self.machine, self.engine, self.feed) = (configuration, address, machine, engine, feed)
+    (self.configuration, self.address, self.machine, self.engine, self.feed) = (
+      configuration, address, machine, engine, feed
+    )
     feed.observe { [self] in
       serving?.leadership.store.rows.follow(feed.image)
       serving?.housekeeping.catalogChanged()
@@ -95,12 +98,16 @@ final class MySQLLog: ShardLog, PrimaryService {
     var handle: (@LoopActor (String) -> Void)?
   }
 
-  private func recover(_ connections: StoreConnections, term: UInt64, hasReplicas: Bool, fail: @escaping @LoopActor (String) -> Void)
+  private func recover(
+    _ connections: StoreConnections, term: UInt64, hasReplicas: Bool, fail: @escaping @LoopActor (String) -> Void
+  )
     async throws -> Leadership
   {
     await former.take()?.ended()
     let store = try await thread.run { [configuration] in
-      try PrimaryStore(connections, shard: configuration.shardID, cluster: configuration.clusterID, term: term, hasReplicas: hasReplicas)
+      try PrimaryStore(
+        connections, shard: configuration.shardID, cluster: configuration.clusterID, term: term,
+        hasReplicas: hasReplicas)
     }
     store.rows.follow(feed.image)
     try await machine.reload {
@@ -115,7 +122,8 @@ final class MySQLLog: ShardLog, PrimaryService {
   }
 
   private func serve(
-    _ leadership: Leadership, _ connections: StoreConnections, hasReplicas: Bool, fail: @escaping @LoopActor (String) -> Void
+    _ leadership: Leadership, _ connections: StoreConnections, hasReplicas: Bool,
+    fail: @escaping @LoopActor (String) -> Void
   ) {
     let (store, lease) = (leadership.store, ReadLease(leadership.store, hasReplicas: hasReplicas))
     var committed: UInt64 = 0
@@ -123,11 +131,14 @@ final class MySQLLog: ShardLog, PrimaryService {
       // A large commit may take long, but renewals of the lease pass it.
       let isStalled = exchange(&committed, with: leadership.commitIndex) == committed && leadership.isWriting
       if hasReplicas, isStalled { lease.renew() }
-      if let since = lease.renewingSince, Loop.now - since > Self.silenceNanoseconds { fail("the replicas acknowledge no writes") }
+      if let since = lease.renewingSince, Loop.now - since > Self.silenceNanoseconds {
+        fail("the replicas acknowledge no writes")
+      }
     }
     store.rows.follow(feed.image)
     let housekeeping = Housekeeping(store, machine, engine, logger: logger)
-    state = .serving(connections, Serving(leadership: leadership, lease: lease, housekeeping: housekeeping, watch: watch))
+    state = .serving(
+      connections, Serving(leadership: leadership, lease: lease, housekeeping: housekeeping, watch: watch))
     machine.leadershipChanged(isLeader: true, term: store.leadership)
   }
 
@@ -171,7 +182,8 @@ final class MySQLLog: ShardLog, PrimaryService {
   // MARK: ShardLog
 
   func propose(
-    _ payload: [UInt8], onAppended: @LoopActor (UInt64) -> Void, then: @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void
+    _ payload: [UInt8], onAppended: @LoopActor (UInt64) -> Void,
+    then: @escaping @LoopActor (Result<UInt64, ReplicaError>) -> Void
   ) {
     guard let serving else { return then(.failure(notLeader)) }
     serving.leadership.propose(payload, onAppended: onAppended, then: then)
@@ -187,8 +199,12 @@ final class MySQLLog: ShardLog, PrimaryService {
   func entries(from index: UInt64, limitBytes: Int, readsArchive: Bool) async throws(ReplicaError) -> [CommittedEntry] {
     guard let serving else { throw notLeader }
     guard case let (first, last) = (max(1, index), appliedIndex), first <= last else { return [] }
-    let entries = try? await reader.run { [store = serving.leadership.store] in try store.entries(in: first...last, limitBytes: limitBytes) }
-    guard first >= serving.housekeeping.firstIndex else { throw .compacted(firstIndex: serving.housekeeping.firstIndex) }
+    let entries = try? await reader.run { [store = serving.leadership.store] in
+      try store.entries(in: first...last, limitBytes: limitBytes)
+    }
+    guard first >= serving.housekeeping.firstIndex else {
+      throw .compacted(firstIndex: serving.housekeeping.firstIndex)
+    }
     guard let entries else { throw .lostLeadership }
     return entries
   }
@@ -210,7 +226,9 @@ final class MySQLLog: ShardLog, PrimaryService {
     var standing = LogStanding(
       role: isLeading ? "leader" : "follower", term: replication?.term ?? 0, leaderID: primary?.id.rawValue,
       leaderAddress: primary.map { "\($0.host):\($0.port)" })
-    (standing.firstIndex, standing.lastIndex) = (serving?.housekeeping.firstIndex ?? 0, serving?.leadership.lastIndex ?? 0)
+    (standing.firstIndex, standing.lastIndex) = (
+      serving?.housekeeping.firstIndex ?? 0, serving?.leadership.lastIndex ?? 0
+    )
     return standing
   }
 

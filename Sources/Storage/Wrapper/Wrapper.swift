@@ -22,7 +22,8 @@ package final class Wrapper {
 
   /// - Parameter caughtUp: returns once the feed has caught up with the meta leader.
   package init(
-    _ configuration: StorageNodeConfiguration, server: MySQLAddress, engine: SQLiteEngineConfiguration, feed: any MetadataFeed,
+    _ configuration: StorageNodeConfiguration, server: MySQLAddress, engine: SQLiteEngineConfiguration,
+    feed: any MetadataFeed,
     caughtUp: @escaping @LoopActor () async -> Void
   ) {
     var settings = engine
@@ -61,7 +62,8 @@ package final class Wrapper {
     guard !feed.image.removedNodes.contains(configuration.nodeID) else {
       guard !node.isRemoved else { return }
       return node.noteRemoval(
-        "node \(configuration.nodeID) was removed from shard \(configuration.shardID); \(configuration.dataDirectory) can be deleted")
+        "node \(configuration.nodeID) was removed from shard \(configuration.shardID); \(configuration.dataDirectory) can be deleted"
+      )
     }
     parts?.keeper.metadataChanged()
   }

@@ -115,7 +115,9 @@ package final class TabletConnection: @unchecked Sendable {
       hasFunctions: true,
       spill, handles: handles, schemas: ForkSchemas(forks))
     let database = try database()
-    overlays = try checked { () throws(SQLiteError) in try ConnectionOverlays(forks, handles, purpose: purpose, database) }
+    overlays = try checked { () throws(SQLiteError) in
+      try ConnectionOverlays(forks, handles, purpose: purpose, database)
+    }
   }
 
   static let cacheKilobytes = 256

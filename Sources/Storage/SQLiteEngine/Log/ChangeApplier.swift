@@ -107,7 +107,8 @@ struct ChangeApplier {
           try onFailure(error, ConflictTable.Change(kind, old: old, new: new, in: bytes))
         }
         // After so many inserts in a row, more are likely.
-        guard inserts == BulkInsert.rowCount, reader.columnCount == columns.names.count, connection.overlays == nil else { continue }
+        guard inserts == BulkInsert.rowCount, reader.columnCount == columns.names.count, connection.overlays == nil
+        else { continue }
         let bulk = columns.texts.bulk ?? BulkInsert(columns)
         (columns.texts.bulk, inserts) = (bulk, 0)
         while let end = try bulk?.run(bytes, at: reader.offset, on: connection) {

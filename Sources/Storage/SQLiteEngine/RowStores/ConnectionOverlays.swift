@@ -27,7 +27,8 @@ final class ConnectionOverlays {
     if purpose == .writer, !main.isComplete { writer = try OverlayWriter(main) }
     guard purpose == .merger else { return }
     for overlay in overlays where !overlay.isComplete {
-      tables.append(try VirtualTable(TabletSchema.tableName(overlay.tablet), like: overlay, MergedRows(overlay), on: database))
+      tables.append(
+        try VirtualTable(TabletSchema.tableName(overlay.tablet), like: overlay, MergedRows(overlay), on: database))
     }
     try database.execute("PRAGMA query_only=ON")
   }

@@ -28,7 +28,10 @@ final class ForkOverlay {
   private let hasChecks: Bool
 
   /// - Parameter schema: the name under which the connection has the fork.
-  init(_ handle: ForkHandle, _ version: any TableVersion, of tablet: TabletID, in schema: String, _ database: SQLiteDatabase)
+  init(
+    _ handle: ForkHandle, _ version: any TableVersion, of tablet: TabletID, in schema: String,
+    _ database: SQLiteDatabase
+  )
     throws(SQLiteError)
   {
     (self.handle, self.tablet, self.database, access) = (handle, tablet, database, version.access)

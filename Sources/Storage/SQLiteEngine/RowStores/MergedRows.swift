@@ -36,7 +36,9 @@ final class MergedRows: VirtualRows {
 
   /// nil: there is no hash table for the search.
   private func hashedRows(_ search: RowSearch, _ plan: SearchPlan) throws(SQLError) -> [TabletRow]? {
-    let equal = search.conditions.filter { $0.comparison == .equal && overlay.columns[$0.column].isOfOwnClass($0.value) }
+    let equal = search.conditions.filter {
+      $0.comparison == .equal && overlay.columns[$0.column].isOfOwnClass($0.value)
+    }
     guard case let columns = equal.map(\.column), !columns.isEmpty else { return nil }
     let place = hashTables.firstIndex { $0.plan == plan && $0.columns == columns } ?? hashTables.count
     if place == hashTables.count { hashTables.append(HashTable(plan: plan, columns: columns)) }
@@ -85,7 +87,9 @@ private final class MergingCursor: RowCursor {
   init(_ search: RowSearch, _ overlay: ForkOverlay) throws(SQLError) {
     (self.search, self.overlay, stored) = (search, overlay, overlay.version.rows(search))
     let tests = search.conditions.map { " AND \(overlay.columns[$0.column].name) \($0.comparison.sql) ?" }
-    let order = overlay.access.sortColumns(of: search).map { overlay.columns[$0].name + (search.isDescending ? " DESC" : "") }
+    let order = overlay.access.sortColumns(of: search).map {
+      overlay.columns[$0].name + (search.isDescending ? " DESC" : "")
+    }
     statement = try overlay.checked { () throws(SQLiteError) in
       let statement = try overlay.database.statement(
         "SELECT * FROM \(overlay.table) WHERE 1\(tests.joined()) ORDER BY \(order.joined(separator: ", "))")

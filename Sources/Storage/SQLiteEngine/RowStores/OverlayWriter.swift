@@ -26,7 +26,9 @@ final class OverlayWriter {
     let (database, name) = (overlay.database, TabletSchema.tableName(overlay.tablet))
     hasHiddenKey = overlay.columns[0].name == TabletSchema.quoted(TabletSchema.hiddenKeyColumn)
     var keys = [(columns: overlay.access.key, isPartial: false)]
-    for index in try database.query("SELECT name, partial FROM pragma_index_list('\(name)') WHERE \"unique\" AND origin <> 'pk'") {
+    for index in try database.query(
+      "SELECT name, partial FROM pragma_index_list('\(name)') WHERE \"unique\" AND origin <> 'pk'")
+    {
       let parts = try database.query("SELECT cid FROM pragma_index_info(?1) ORDER BY seqno", [index[0]])
       // With an expression, no column narrows the search.
       let columns = parts.map { Int($0[0].integerValue ?? -1) }
@@ -39,7 +41,9 @@ final class OverlayWriter {
         let writer = Unmanaged<OverlayWriter>.fromOpaque(sqlite3_user_data(context)).takeUnretainedValue()
         guard writer.wanted != nil else { return }
         let values = (1..<Int(count)).map { StoredValue(arguments![$0]) }
-        if !values.contains(.null) { writer.wanted?[Int(sqlite3_value_int(arguments![0]))].insert(RowCodec.encode(values)) }
+        if !values.contains(.null) {
+          writer.wanted?[Int(sqlite3_value_int(arguments![0]))].insert(RowCodec.encode(values))
+        }
       }, nil, nil, nil)
     guard result == SQLITE_OK else { throw SQLiteError(extendedCode: result, message: "cannot add a function") }
     try database.execute(triggers(arePartial: keys.map(\.isPartial)))

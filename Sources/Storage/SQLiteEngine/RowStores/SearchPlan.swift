@@ -103,8 +103,11 @@ struct SearchPlan: Equatable {
 
   /// How many rows the store reads with an index of these columns.
   private func estimate(by columns: [Int], isUnique: Bool) -> Double {
-    let given = columns.prefix { column in arguments.contains { $0.column == column && ($0.isFixed || $0.kind == .list) } }
-    var rows = given.isEmpty ? Self.assumedRows : isUnique && given.count == columns.count ? 1 : 10 / Double(given.count) + 1
+    let given = columns.prefix { column in
+      arguments.contains { $0.column == column && ($0.isFixed || $0.kind == .list) }
+    }
+    var rows =
+      given.isEmpty ? Self.assumedRows : isUnique && given.count == columns.count ? 1 : 10 / Double(given.count) + 1
     if given.contains(where: { column in !arguments.contains { $0.column == column && $0.isFixed } }) { rows *= 25 }
     guard given.count < columns.count else { return rows }
     let bounds = arguments.count { $0.column == columns[given.count] }
@@ -112,7 +115,9 @@ struct SearchPlan: Equatable {
   }
 
   /// The search for the values that SQLite has passed; nil if no row can match.
-  func search(_ values: UnsafeMutablePointer<OpaquePointer?>?, in version: any TableVersion) throws(SQLError) -> RowSearch? {
+  func search(_ values: UnsafeMutablePointer<OpaquePointer?>?, in version: any TableVersion) throws(SQLError)
+    -> RowSearch?
+  {
     var search = RowSearch()
     (search.order, search.isDescending, search.neededColumns) = (order, isDescending, neededColumns)
     for (place, argument) in arguments.enumerated() {
@@ -143,7 +148,9 @@ struct SearchPlan: Equatable {
       if case let found = StoredValue(value), !found.isNull { values.append(found) }
       result = sqlite3_vtab_in_next(list, &value)
     }
-    guard result == SQLITE_DONE else { throw SQLError(.internalError, "SQLite cannot list the values of IN (\(result))") }
+    guard result == SQLITE_DONE else {
+      throw SQLError(.internalError, "SQLite cannot list the values of IN (\(result))")
+    }
     return values
   }
 }

@@ -33,7 +33,9 @@ final class SearchProbe {
     // SQLite allows RETURNING on a view with such triggers, but not on a virtual table.
     try connection.execute(
       ["CREATE TEMP VIEW \(name) AS SELECT * FROM searched"]
-        + ["INSERT", "UPDATE", "DELETE"].map { "CREATE TEMP TRIGGER on_\($0) INSTEAD OF \($0) ON \(name) BEGIN SELECT 1; END" })
+        + ["INSERT", "UPDATE", "DELETE"].map {
+          "CREATE TEMP TRIGGER on_\($0) INSTEAD OF \($0) ON \(name) BEGIN SELECT 1; END"
+        })
   }
 
   /// Searches for all columns of the rows, in any order. Those that only test the same columns for equality are combined.
@@ -70,7 +72,9 @@ final class SearchProbe {
     else { throw EngineFailure(error: SQLError(.protocolViolation, "the fragment's parameters are damaged")) }
     for row in 0..<max(1, fragment.parameterRows) {
       do throws(EngineFailure) {
-        try connection.checked { () throws(SQLiteError) in try statement.run(Array(values[(row * width)...].prefix(used))) }
+        try connection.checked { () throws(SQLiteError) in
+          try statement.run(Array(values[(row * width)...].prefix(used)))
+        }
       } catch {
         var failure = error
         failure.parameterRow = row

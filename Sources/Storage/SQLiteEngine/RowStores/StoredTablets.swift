@@ -26,7 +26,9 @@ package struct StoredTablets {
   }
 
   /// Keeps writers away from a tablet while the body runs. Does nothing if the tablet has any.
-  package static func ifUnlocked(_ tablet: TabletID, in engine: SQLiteEngine, _ body: () async throws -> Void) async rethrows {
+  package static func ifUnlocked(_ tablet: TabletID, in engine: SQLiteEngine, _ body: () async throws -> Void)
+    async rethrows
+  {
     // Such tablets have no shadows.
     guard engine.tabletLocks.tryTablet(tablet, .exclusive, for: .shadow(tablet)) else { return }
     defer { engine.tabletLocks.release(tablet, by: .shadow(tablet)) }
@@ -59,7 +61,9 @@ package struct StoredTablets {
       if !changeset.definitions.isEmpty {
         alterations[changeset.tabletID] = try await commitDefinitions(changeset, at: index)
       } else if changeset.isArriving, store.tablet(changeset.tabletID)?.refusal == nil {
-        let refusal = try await attempt { (store) throws(RowStoreFailure) in try store.write(arriving: changeset, at: index) }
+        let refusal = try await attempt { (store) throws(RowStoreFailure) in
+          try store.write(arriving: changeset, at: index)
+        }
         if let refusal { try await refuse(changeset.tabletID, refusal, at: index) }
       }
     }
@@ -73,7 +77,9 @@ package struct StoredTablets {
     }
     engine.publish([entry], alterations: [index: alterations])
     for changeset in entry.changesets { publishVersion(of: changeset.tabletID) }
-    guard case .commit(let id, _, _) = entry, let transaction = engine.transactions[id], transaction.claimEnd() else { return }
+    guard case .commit(let id, _, _) = entry, let transaction = engine.transactions[id], transaction.claimEnd() else {
+      return
+    }
     engine.transactions[id] = nil
     engine.free(transaction)
   }
@@ -96,7 +102,8 @@ package struct StoredTablets {
     switch change {
     case .create(_, let table, let indexes, let generation):
       let definition = TabletRedefinition(table: table, indexes: indexes)
-      refusals[.table] = try await empty(StoredTablet(id: id, definition: definition, generation: generation, appliedIndex: index))
+      refusals[.table] = try await empty(
+        StoredTablet(id: id, definition: definition, generation: generation, appliedIndex: index))
     case .clear(_, let generation):
       tablet?.generation = generation
       tablet?.refusal = nil
@@ -120,7 +127,9 @@ package struct StoredTablets {
     engine.tablets[id]?.refusals.merge(refusals) { $1 }
   }
 
-  private func applyToFile(_ change: TabletChange, at index: UInt64, _ effect: SchemaEffect = .keepsRows) async throws(SQLError) {
+  private func applyToFile(_ change: TabletChange, at index: UInt64, _ effect: SchemaEffect = .keepsRows)
+    async throws(SQLError)
+  {
     let own = try await engine.apply(change, at: index, engine.acceptance)
     engine.history.publish(change, max(own, effect), at: engine.tablets[change.tabletID]?.appliedIndex)
   }
@@ -146,7 +155,8 @@ package struct StoredTablets {
       definitions.allSatisfy(version.keepsRows)
       ? nil
       : CopiedAlteration(
-        former: former, version: version, tablet: tablet, work: work, path: "\(engine.directory.path)/altered-\(tablet.id)")
+        former: former, version: version, tablet: tablet, work: work,
+        path: "\(engine.directory.path)/altered-\(tablet.id)")
     let result = await engine.workers.run { [store, maker = engine.maker] in
       Result { () throws(RowStoreFailure) -> [TabletPart: String] in
         if let copy { return try copy.run(store, maker) }
@@ -179,12 +189,15 @@ package struct StoredTablets {
   }
 
   private func refuse(_ tablet: TabletID, _ reason: String, at index: UInt64) async throws(SQLError) {
-    let failure = try await attempt { (store) throws(RowStoreFailure) in try store.refuse(tablet, reason: reason, at: index) }
+    let failure = try await attempt { (store) throws(RowStoreFailure) in
+      try store.refuse(tablet, reason: reason, at: index)
+    }
     if let failure { throw SQLError(.systemError, failure) }
   }
 
   /// Runs work with the store on a worker. Returns why the store has refused it.
-  private func attempt(_ work: @escaping @Sendable (any RowStore) throws(RowStoreFailure) -> Void) async throws(SQLError)
+  private func attempt(_ work: @escaping @Sendable (any RowStore) throws(RowStoreFailure) -> Void)
+    async throws(SQLError)
     -> String?
   {
     switch await engine.workers.run({ [store] in Result { () throws(RowStoreFailure) in try work(store) } }) {

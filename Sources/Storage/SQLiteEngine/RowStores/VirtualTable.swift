@@ -15,13 +15,16 @@ final class VirtualTable {
   fileprivate var plans: [SearchPlan] = []
 
   /// Creates the temporary table of this name.
-  init(_ name: String, like overlay: ForkOverlay, _ rows: any VirtualRows, on database: SQLiteDatabase) throws(SQLiteError) {
+  init(_ name: String, like overlay: ForkOverlay, _ rows: any VirtualRows, on database: SQLiteDatabase)
+    throws(SQLiteError)
+  {
     (self.overlay, self.rows) = (overlay, rows)
     let columns = overlay.columns.map { "\($0.name) \($0.type) COLLATE \(TabletSchema.quoted($0.collation))" }
     let key = overlay.access.key.map { overlay.columns[$0].name }
     declaration =
       "CREATE TABLE x (\(columns.joined(separator: ", ")), PRIMARY KEY (\(key.joined(separator: ", ")))) WITHOUT ROWID"
-    let result = sqlite3_create_module(database.pointer, "rows_\(name)", module, Unmanaged.passUnretained(self).toOpaque())
+    let result = sqlite3_create_module(
+      database.pointer, "rows_\(name)", module, Unmanaged.passUnretained(self).toOpaque())
     guard result == SQLITE_OK else { throw SQLiteError(extendedCode: result, message: "cannot add a virtual table") }
     try database.execute("CREATE VIRTUAL TABLE temp.\(name) USING rows_\(name)")
   }
@@ -65,7 +68,9 @@ private struct Cursor {
       return SQLITE_OK
     } catch {
       sqlite3_free(base.pVtab.pointee.zErrMsg)
-      base.pVtab.pointee.zErrMsg = SQLErrorText.encode(error).withCString { withVaList([$0]) { sqlite3_vmprintf("%s", $0) } }
+      base.pVtab.pointee.zErrMsg = SQLErrorText.encode(error).withCString {
+        withVaList([$0]) { sqlite3_vmprintf("%s", $0) }
+      }
       return SQLITE_ERROR
     }
   }
@@ -117,7 +122,9 @@ nonisolated(unsafe) private let module: UnsafeMutablePointer<sqlite3_module> = {
     let plan = owner.plans[Int(number)]
     return Cursor.at(pointer).pointee.advance { (cursor) throws(SQLError) in
       cursor.rows = nil
-      if let search = try plan.search(values, in: owner.overlay.version) { cursor.rows = try owner.rows.rows(search, plan) }
+      if let search = try plan.search(values, in: owner.overlay.version) {
+        cursor.rows = try owner.rows.rows(search, plan)
+      }
     }
   }
   module.xNext = { Cursor.at($0).pointee.advance() }

@@ -15,7 +15,9 @@ final class TabletMaker: Sendable {
   private let kept = Mutex<TabletConnection?>(nil)
 
   /// - Parameter hasOverlays: whether the tablets' committed rows are in a `RowStore`.
-  init(_ directory: EngineDirectory, hasOverlays: Bool = false) { (self.directory, self.hasOverlays) = (directory, hasOverlays) }
+  init(_ directory: EngineDirectory, hasOverlays: Bool = false) {
+    (self.directory, self.hasOverlays) = (directory, hasOverlays)
+  }
 
   func close() { kept.withLock { $0 = nil } }
 

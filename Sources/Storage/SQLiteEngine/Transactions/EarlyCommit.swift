@@ -13,7 +13,8 @@ struct EarlyCommit {
   /// New forks may have to apply the changes, so they must be small. What waits for more than rows goes on waiting for the entry, and
   /// would only wait longer. A `RowStore` keeps its own locks on the rows until the entry.
   var isPossible: Bool {
-    engine.rowStore == nil && transaction.isSealed && transaction.doom == nil && !transaction.isAdopted && !transaction.options.isSerializable
+    engine.rowStore == nil && transaction.isSealed && transaction.doom == nil && !transaction.isAdopted
+      && !transaction.options.isSerializable
       && changesets.allSatisfy {
         $0.definitions.isEmpty && $0.bytes.inMemory != nil && $0.bytes.count <= SQLiteEngine.briefChangeBytes
       }

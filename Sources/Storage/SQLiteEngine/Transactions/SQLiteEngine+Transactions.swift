@@ -93,7 +93,9 @@ extension SQLiteEngine {
     let transaction = try known(id)
     try transaction.enter()
     defer { transaction.leave() }
-    do throws(EngineFailure) { try await storedTablets?.checkAlteredTables(of: transaction) } catch { throw error.error }
+    do throws(EngineFailure) { try await storedTablets?.checkAlteredTables(of: transaction) } catch {
+      throw error.error
+    }
     let changed = transaction.takeChanges()
     let written = Set(changed.map(\.tabletID))
     let isChecked = transaction.options.isSerializable && (!isAlone || !changed.isEmpty)

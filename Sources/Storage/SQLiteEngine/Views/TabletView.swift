@@ -138,7 +138,8 @@ final class TabletView {
     }
     if found == nil, let version = history.newest, let later = history.commits(after: snapshot ?? .never) {
       let copy = history.shownFork.map { PageFile(copying: $0.file) }
-      let fork = Fork(tablet: history.tablet, schema: history.schema, file: copy ?? PageFile(version), version: history.version)
+      let fork = Fork(
+        tablet: history.tablet, schema: history.schema, file: copy ?? PageFile(version), version: history.version)
       let isAltered = snapshot?.covers(history.alteredSince) == false
       // An own row may have a unique value that another row still has in the snapshot.
       let mayRepeatValues = !later.isEmpty && !hasOnlyPrimaryKey && !newerRows(than: snapshot).isEmpty

@@ -15,7 +15,8 @@ package struct RowChange {
     self.new = kind == .delete ? nil : try Self.values(new, in: bytes)
   }
 
-  private static func values(_ places: [Range<Int>], in bytes: UnsafeRawBufferPointer) throws(SQLError) -> [StoredValue?]
+  private static func values(_ places: [Range<Int>], in bytes: UnsafeRawBufferPointer) throws(SQLError)
+    -> [StoredValue?]
   {
     let present = places.filter { bytes[$0.lowerBound] != ChangeFormat.unchangedTag }
     var encoded: [UInt8] = []

@@ -193,7 +193,7 @@ final class MoveSource {
   }
 
   private func rows(_ plan: MigrationPlan) async throws -> any TabletRows {
-    guard let router = try router(plan) else { 
+    guard let router = try router(plan) else {
       return try await machine.engine.readRows(of: plan.tabletID, clearsDropped: plan.losesDroppedValues(feed.image))
     }
     return try await SharedRows(of: plan.sourceTablets, machine.engine, router: router)

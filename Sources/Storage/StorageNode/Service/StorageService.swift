@@ -326,7 +326,9 @@ final class StorageService {
           SQLError(.diskFull, "the disk of \(path) is full; the transaction was rolled back"))
       }
     case .rejected(let reason):
-      return .with { $0.failure = Failures.message(SQLError(.systemError, "\(reason); the transaction was rolled back")) }
+      return .with {
+        $0.failure = Failures.message(SQLError(.systemError, "\(reason); the transaction was rolled back"))
+      }
     case .overloaded:
       return .with {
         $0.failure = Failures.message(

@@ -45,8 +45,7 @@ final class PreparedTransactions {
   /// How often this node has asked the metadata log to abort, since the process started.
   private(set) var inDoubtCount: UInt64 = 0
 
-  init(machine: ShardStateMachine, feed: any MetadataFeed, replica: any ShardLog, open: OpenTransactions)
-  {
+  init(machine: ShardStateMachine, feed: any MetadataFeed, replica: any ShardLog, open: OpenTransactions) {
     self.machine = machine
     self.feed = feed
     self.replica = replica
