@@ -16,18 +16,20 @@ package final class MySQLRowStore: RowStore {
   private static let tableExists: UInt32 = 1050
 
   let connections: StoreConnections
+  private let shard: ShardID
+  private let leadership: UInt64
   private let idleSessions: Mutex<[MySQLConnection]>
   private let tables: Mutex<[TabletID: StoredTable]>
   private let measured = Mutex<[TabletID: UInt64]>([:])
-  /// Gives tables their names.
+  /// Has the names of tables and the addresses of replicas.
   private let image = Mutex(Image())
   /// Names that tables of other programs have.
   private let foreignPlaces = Mutex<Set<TablePlace>>([])
 
   /// Blocks.
-  init(_ connections: StoreConnections, sessions: [MySQLConnection]) throws {
+  init(_ connections: StoreConnections, sessions: [MySQLConnection], shard: ShardID, leadership: UInt64) throws {
     let found = try TableCatalog(connection: sessions[0]).recover()
-    self.connections = connections
+    (self.connections, self.shard, self.leadership) = (connections, shard, leadership)
     idleSessions = Mutex(sessions)
     tables = Mutex(Dictionary(uniqueKeysWithValues: found.map { ($0.tablet.id, StoredTable($0)) }))
   }
@@ -43,7 +45,18 @@ package final class MySQLRowStore: RowStore {
   package func tablet(_ id: TabletID) -> StoredTablet? { table(id)?.description.tablet }
 
   package func version(of tablet: TabletID, at index: UInt64) -> (any TableVersion)? {
-    table(tablet)?.version(at: index, connections)
+    table(tablet)?.version(at: index, connections, replica: nil)
+  }
+
+  package func versionToCopy(of tablet: TabletID, at index: UInt64) -> (any TableVersion)? {
+    guard let table = table(tablet), let replication = image.withLock({ $0.shards[shard]?.mysql }) else { return nil }
+    let replicas = replication.servers.filter { $0.key != replication.primary }.sorted { $0.key < $1.key }.map {
+      var address = connections.address
+      (address.host, address.port) = ($1.host, $1.port)
+      return address
+    }
+    let reader = ReplicaReader(table, replicas: replicas, leadership: leadership, connections)
+    return table.version(at: index, connections, replica: reader)
   }
 
   package func rowCheck(for definition: TabletRedefinition) throws(SQLError) -> (TabletRow) throws(SQLError) -> Void {

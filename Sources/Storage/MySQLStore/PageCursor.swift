@@ -87,10 +87,13 @@ final class PageCursor: RowCursor {
       }
       page.rows.append(row)
     }
-    do throws(RowStoreFailure) {
-      try version.connections.reading { (connection) throws(MySQLFailure) in _ = try connection.run(sql, each: add) }
-    } catch {
-      throw error.error
+    if version.replica?.run(sql, each: add) != true {
+      (page, failure) = (Page(), nil)
+      do throws(RowStoreFailure) {
+        try version.connections.reading { (connection) throws(MySQLFailure) in _ = try connection.run(sql, each: add) }
+      } catch {
+        throw error.error
+      }
     }
     if let failure { throw failure }
     if page.rows.count == limit, !query.isByKey { page.isFull = true }

@@ -29,7 +29,7 @@ package final class PrimaryStore: Sendable {
     let tables = LogTables(log.connection, connections)
     leadership = try tables.beginLeadership(of: shard, in: cluster, term: term)
     try log.commit()
-    rows = try MySQLRowStore(connections, sessions: sessions)
+    rows = try MySQLRowStore(connections, sessions: sessions, shard: shard, leadership: leadership)
     writer = try LogWriter(log, rows)
     checkpoint = try tables.checkpoint()
     let range = try tables.range()

@@ -13,14 +13,13 @@ package final class StoreConnections: Sendable {
     var reason: String?
   }
 
-  /// READ COMMITTED takes no gap locks. Sorts must compare whole keys, and lists of keys must use their index.
+  /// READ COMMITTED takes no gap locks. Lists of keys must use their index.
   private static let settings = """
-    SET SESSION autocommit = 1, transaction_isolation = 'READ-COMMITTED', completion_type = 'NO_CHAIN', sql_safe_updates = 0,
-    sql_select_limit = 18446744073709551615, max_execution_time = 0, wait_timeout = 31536000, net_write_timeout = 3600,
-    max_sort_length = 16384, sort_buffer_size = 67108864, range_optimizer_max_mem_size = 0, information_schema_stats_expiry = 0
+    SET SESSION autocommit = 1, transaction_isolation = 'READ-COMMITTED', completion_type = 'NO_CHAIN', max_execution_time = 0,
+    wait_timeout = 31536000, net_write_timeout = 3600, range_optimizer_max_mem_size = 0, information_schema_stats_expiry = 0
     """
 
-  private let address: MySQLAddress
+  let address: MySQLAddress
   private let onLoss: @Sendable (String) -> Void
   private let state = Mutex(State())
 
@@ -71,9 +70,12 @@ package final class StoreConnections: Sendable {
     state.withLock { state in
       if state.reason == nil { state.all[ObjectIdentifier(connection)] = connection } else { connection.interrupt() }
     }
-    try connection.run(Self.settings)
-    try connection.run(MySQLTable.sessionSettings)
+    try Self.configure(connection)
     return connection
+  }
+
+  static func configure(_ connection: MySQLConnection) throws(MySQLFailure) {
+    try connection.run(settings + "; " + MySQLTable.sessionSettings)
   }
 
   /// A connection for writes. Its lock makes it wait until the session of an earlier leader has ended, with all that it had sent.

@@ -86,13 +86,13 @@ final class StoredTable: Sendable {
 
   // MARK: Versions
 
-  func version(at index: UInt64, _ connections: StoreConnections) -> StoredVersion {
+  func version(at index: UInt64, _ connections: StoreConnections, replica: ReplicaReader?) -> StoredVersion {
     let (shape, epoch) = state.withLock { state in
       if state.versions.last?.index != index { state.versions.append((index, 0)) }
       state.versions[state.versions.count - 1].count += 1
       return (state.description.shape, state.epoch)
     }
-    return StoredVersion(of: self, shape, index: index, epoch: epoch, connections)
+    return StoredVersion(of: self, shape, index: index, epoch: epoch, connections, replica: replica)
   }
 
   func releaseVersion(at index: UInt64) {
@@ -139,6 +139,8 @@ final class StoredTable: Sendable {
     hint: "Retry the transaction.")
 
   // MARK: Names
+
+  var renames: Int { state.withLock { $0.renames } }
 
   /// Runs a query, and runs it again if the table was renamed meanwhile: the name may have meant another table.
   func withName<Value>(_ query: (String) -> Value) -> Value {

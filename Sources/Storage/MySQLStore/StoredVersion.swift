@@ -18,12 +18,18 @@ final class StoredVersion: TableVersion {
   let table: StoredTable
   let shape: TableShape
   let connections: StoreConnections
+  /// Asked before the primary.
+  let replica: ReplicaReader?
   private let index: UInt64
   private let epoch: Int
   private let earlier: Mutex<EarlierRows>
 
-  init(of table: StoredTable, _ shape: TableShape, index: UInt64, epoch: Int, _ connections: StoreConnections) {
+  init(
+    of table: StoredTable, _ shape: TableShape, index: UInt64, epoch: Int, _ connections: StoreConnections,
+    replica: ReplicaReader?
+  ) {
     (self.table, self.shape, self.index, self.epoch, self.connections) = (table, shape, index, epoch, connections)
+    self.replica = replica
     earlier = Mutex(EarlierRows(index: index))
   }
 

@@ -11,7 +11,7 @@ struct Fork: Sendable {
   var schema: UInt64
   let file: PageFile
   /// The committed rows, if they are in a `RowStore`. The file then has only what differs from them (`ForkOverlay`).
-  let version: (any TableVersion)?
+  var version: (any TableVersion)?
   /// Undoing restores the rows, but a key table may then hold another form of an equal key, such as 1.00 for 1.0.
   var hasUndoneChanges = false
 }

@@ -234,10 +234,15 @@ package struct StoredTablets {
     if let failure { throw SQLError(.systemError, failure) }
   }
 
-  /// A connection that reads the tablet's present rows.
+  /// A connection that reads the tablet's present rows for a copy. No entry may be applied meanwhile.
   func connection(to tablet: TabletID) async throws(EngineFailure) -> TabletConnection {
     try engine.checkUsable(tablet)
-    return try await engine.pool.take(.merger, engine.opened([tablet]).compactMap(\.fileFork))
+    let history = try await engine.opened([tablet])[0]
+    guard var fork = history.fileFork, let version = store.versionToCopy(of: tablet, at: history.index) else {
+      throw engine.missing(tablet)
+    }
+    fork.version = version
+    return try await engine.pool.take(.merger, [fork])
   }
 }
 

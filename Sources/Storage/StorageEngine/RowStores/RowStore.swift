@@ -10,6 +10,8 @@ package protocol RowStore: AnyObject, Sendable {
   func tablet(_ id: TabletID) -> StoredTablet?
   /// The rows as of an entry of the shard's log. No version of a later entry may have been asked for. Does not block.
   func version(of tablet: TabletID, at index: UInt64) -> (any TableVersion)?
+  /// The same for a reader of the whole table, which a replica may serve.
+  func versionToCopy(of tablet: TabletID, at index: UInt64) -> (any TableVersion)?
   /// Estimates. Does not block.
   var sizes: [TabletID: UInt64] { get }
   /// Returns a test that throws if a table with this definition cannot hold a row. Throws if there can be no such table.
