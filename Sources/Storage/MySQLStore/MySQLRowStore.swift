@@ -79,10 +79,14 @@ package final class MySQLRowStore: RowStore {
 
   // MARK: Sessions
 
+  private func takeIdleSessions(atMost count: Int) -> [MySQLConnection] {
+    idleSessions.withLock { idle in (0..<min(count, idle.count)).map { _ in idle.removeLast() } }
+  }
+
   /// Lends a session for writes outside of the log.
   func withSession<Value>(_ body: (MySQLConnection) throws(RowStoreFailure) -> Value) throws(RowStoreFailure) -> Value {
     while true {
-      guard let session = idleSessions.withLock({ $0.popLast() }) else {
+      guard let session = takeIdleSessions(atMost: 1).first else {
         usleep(1000)
         continue
       }
@@ -208,11 +212,18 @@ package final class MySQLRowStore: RowStore {
   package func write(arriving changes: TabletChangeset, at index: UInt64) throws(RowStoreFailure) {
     try changing(changes.tabletID) { (table, session) throws(RowStoreFailure) in
       let present = table.description
+      let name = present.place?.sql ?? ""
       table.loseVersions()
       var writer = RowWriter(session, connections)
       do throws(RowStoreFailure) {
         try writer.add("BEGIN".utf8)
-        try writer.add(changes.bytes, to: present.place?.sql ?? "", present.shape)
+        if let load = ParallelLoad(changes.bytes) {
+          let others = takeIdleSessions(atMost: load.usefulSessions - 1)
+          defer { idleSessions.withLock { $0 += others } }
+          try load.run(into: name, present.shape, on: [session] + others, connections)
+        } else {
+          try writer.add(changes.bytes, to: name, present.shape)
+        }
         try writer.add(TableCatalog.noting(applied: index, of: changes.tabletID).utf8, rows: 1)
         try writer.flush()
       } catch {

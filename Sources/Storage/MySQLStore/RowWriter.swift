@@ -110,17 +110,25 @@ struct RowWriter {
   }
 
   private mutating func appendInsert(_ row: TabletRow, _ table: String, _ shape: TableShape) throws(SQLError) {
-    try shape.checkSize(of: row)
     if open == .insert(into: table) {
       sql.append(sql: ", ")
     } else {
       begin()
-      sql.append(
-        sql: "INSERT INTO \(table) (\(shape.table.columns.compactMap { $0?.name }.joined(separator: ", "))) VALUES ")
+      sql.append(sql: "INSERT INTO \(table) \(shape.columnList) VALUES ")
       open = .insert(into: table)
     }
+    try shape.appendValues(of: row, to: &sql)
+  }
+}
+
+extension TableShape {
+  var columnList: String { "(\(table.columns.compactMap { $0?.name }.joined(separator: ", ")))" }
+
+  /// Appends an element of a list after VALUES. Throws if the table cannot hold the row.
+  func appendValues(of row: TabletRow, to sql: inout [UInt8]) throws(SQLError) {
+    try check(row)
     var separator = "("
-    for case (let column?, let value) in zip(shape.table.columns, row) {
+    for case (let column?, let value) in zip(table.columns, row) {
       sql.append(sql: exchange(&separator, with: ", "))
       try column.appendLiteral(value, to: &sql)
     }

@@ -38,10 +38,6 @@ final class TableShape: Sendable {
       throw SQLError(.internalError, "a row has other columns than its table")
     }
     try table.check(row: row)
-    try checkSize(of: row)
-  }
-
-  func checkSize(of row: TabletRow) throws(SQLError) {
     let size = row.reduce(0) { $0 + ($1.textValue?.utf8.count ?? $1.blobValue?.count ?? 0) }
     guard size > Self.maximumRowBytes else { return }
     throw SQLError(

@@ -17,7 +17,7 @@ package protocol RowStore: AnyObject, Sendable {
   /// Returns a test that throws if a table with this definition cannot hold a row. Throws if there can be no such table.
   func rowCheck(for definition: TabletRedefinition) throws(SQLError) -> (TabletRow) throws(SQLError) -> Void
 
-  // These block. Each is atomic, and records the entry's index with its change.
+  // These block. Each records the entry's index once its change is complete, and can be repeated until then.
 
   /// Creates a table, or replaces one, with the rows that the body returns up to its first nil.
   func replace(_ tablet: StoredTablet, rows: () throws(RowStoreFailure) -> TabletRow?) throws(RowStoreFailure)
