@@ -195,7 +195,7 @@ let package = Package(
             "RPC", "WireFormat", logging,
           ],
           optimizedForSize),
-        target("MetadataDecisions", ["Metadata", "SQLTypes"], unoptimized),
+        target("MetadataDecisions", ["Metadata", "MySQLTables", "SQLTypes"], unoptimized),
         target("MetadataLog", ["BinaryCoding", "Metadata", "MetadataDecisions", "MetadataWire", "SQLTypes"]),
         target(
           "MetadataService",

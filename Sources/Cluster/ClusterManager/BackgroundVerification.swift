@@ -46,7 +46,7 @@ package final class BackgroundVerification {
     guard round == nil, seconds > 0, Loop.now - last.end >= pause else { return }
     let start = Loop.now
     round = LoopActor.start {
-      let shards = self.client.image.shards.keys.sorted()
+      let shards = self.client.image.shards.values.filter(\.capabilities.hasRaftGroup).map(\.id).sorted()
       self.unrepaired = self.unrepaired.filter { shards.contains($0.key) }
       for shard in shards where !Task.isCancelled { await self.verify(shard) }
       self.last = (Loop.now, Loop.now - start)

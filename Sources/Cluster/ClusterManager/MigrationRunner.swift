@@ -204,7 +204,8 @@ final class MigrationRunner {
     guard let clusterID = client.image.clusterID else { return nil }
     var deadline = Loop.now + Self.searchMilliseconds * 1_000_000
     var reason = "shard \(shard) has no replicas"
-    var next: NodeID? = step == .snapshot ? await follower(of: shard) : leaders[shard]
+    let readsFollower = step == .snapshot && client.image.capabilities(of: shard).hasReadableFollowers
+    var next: NodeID? = readsFollower ? await follower(of: shard) : leaders[shard]
     var asked: Set<NodeID> = []
     while Loop.now < deadline {
       guard numbers[id] == number, epoch != nil else { return nil }

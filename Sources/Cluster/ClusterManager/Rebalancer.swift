@@ -81,16 +81,17 @@ final class Rebalancer {
     leaders.spread(image, isAllowed: isWatching, now)
     let time = Loop.wallClockMicroseconds()
     var cluster = cluster(image, settings, time: time, now: now)
+    let balanced = cluster.balancedPart
     let isPatient = isWatching && now - (watchedSince ?? now) >= Self.patienceMilliseconds
-    if isWatching, now >= nextWorkload { await measureStatements(cluster, image, epoch, now) }
+    if isWatching, now >= nextWorkload { await measureStatements(balanced, image, epoch, now) }
     let steps =
       isWatching && image.featureLevel >= FeatureLevel.pieces
-      ? pieces.steps(cluster, workload.statements, image, nowMilliseconds: now) : []
+      ? pieces.steps(balanced, workload.statements, image, nowMilliseconds: now) : []
     var options = RebalancePlanner.Options()
     (options.sortsByClass, options.evensOut) = (isWatching && settings.mode == .on, isPatient)
     if settings.mode == .needed, isWatching {
-      await record(crowded: cluster.crowded(splitBytes: settings.splitBytes), settings, epoch)
-      let differences = cluster.differences
+      await record(crowded: balanced.crowded(splitBytes: settings.splitBytes), settings, epoch)
+      let differences = balanced.differences
       let isOverloaded = overload.note(differences.load >= PiecePlanner.busyLoad, now)
       options.evensOut = isPatient && (isOverloaded || differences.bytes >= 2 * settings.splitBytes)
       if options.evensOut { cluster.tiePartners() }
@@ -188,7 +189,7 @@ final class Rebalancer {
     return isSo
   }
 
-  /// Queries all leaders; returns whether all have answered.
+  /// Queries all leaders; returns whether those of all balanced shards have answered.
   private func measure(_ image: Image) async -> Bool {
     let answers = image.shards.values.sorted { $0.id < $1.id }.map { shard in
       let task = Task { @LoopActor in
@@ -203,8 +204,8 @@ final class Rebalancer {
     for (shard, task) in answers {
       if let usage = await task.value {
         meter.add(usage, of: shard, nowMilliseconds: Loop.now / 1_000_000)
-        leaders.note(usage, of: shard)
-      } else {
+        if image.capabilities(of: shard).hasRaftGroup { leaders.note(usage, of: shard) }
+      } else if image.capabilities(of: shard).isBalanced {
         isComplete = false
       }
     }

@@ -115,7 +115,7 @@ final class ReplicaKeeper {
     guard settings.replaceSeconds != nil else { return [] }
     var shards: [FailurePolicy.Shard] = []
     for shard in image.shards.values.sorted(by: { $0.id < $1.id })
-    where shard.replicas.contains(where: { image.nodes[$0]?.failure != nil }) {
+    where shard.capabilities.hasRaftGroup && shard.replicas.contains(where: { image.nodes[$0]?.failure != nil }) {
       if let failed = failedAt[shard.id], now - failed < Self.backoffMilliseconds { continue }
       let group = ReplicationGroupClient(of: shard.id, in: image, tls: tls)
       defer { group?.close() }

@@ -90,7 +90,9 @@ final class TransactionResolver {
     let now = Loop.now / 1_000_000
     seen = seen.filter { image.transactions.open[$0.key] != nil }
     for (id, _) in image.transactions.open where seen[id] == nil { seen[id] = now }
-    let old = image.transactions.open.filter { now - (seen[$0.key] ?? now) >= Self.patienceMilliseconds }
+    var old = image.transactions.open.filter { now - (seen[$0.key] ?? now) >= Self.patienceMilliseconds }.map { $0 }
+    // A shard that a restore has left out holds nothing.
+    for place in old.indices { old[place].value.participants.removeAll { image.shards[$0]?.isLeftOut == true } }
     guard !old.isEmpty else { return }
     guard let clusterID = image.clusterID else { return }
     var reports: [ShardID: ShardTransactions] = [:]

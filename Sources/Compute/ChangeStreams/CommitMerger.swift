@@ -157,10 +157,10 @@ final class CommitMerger {
     tails.filter { $0.first != nil || image.tabletCounts[$0.shard] != nil || leftShards.contains($0.shard) }
   }
 
-  /// A shard is read from the time at which it has had tablets.
+  /// A shard is read from the time at which it has had tablets, if a publication can include them.
   private func followShards() {
-    for shard in leftShards.union(image.tabletCounts.keys).sorted() where !tails.contains(where: { $0.shard == shard })
-    {
+    for shard in leftShards.union(image.tabletCounts.keys).sorted()
+    where image.capabilities(of: shard).streamsChanges && !tails.contains(where: { $0.shard == shard }) {
       let position = StreamPosition(lsn: nextLSN, timestamp: through, places: start.places)
       tails.append(ShardTail(shard, after: position, shards, changed: changed))
     }

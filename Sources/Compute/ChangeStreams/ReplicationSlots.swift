@@ -65,7 +65,8 @@ package final class ReplicationSlots: SlotFunctions {
     let index = try await append(.createSlot(slot), by: session, needsEpoch: true)
     do throws(SQLError) {
       var places: [ShardID: StreamPosition.Place] = [:]
-      for shard in shards.client.image.shards.values where !shard.replicas.isEmpty {
+      for shard in shards.client.image.shards.values where !shard.replicas.isEmpty && shard.capabilities.streamsChanges
+      {
         places[shard.id] = try await session.state.waitingForShard { [shards] () throws(SQLError) in
           try await shards.begin(shard.id, metadataIndex: index)
         }
@@ -84,7 +85,9 @@ package final class ReplicationSlots: SlotFunctions {
   /// An LSN after all acknowledged commits, and the snapshot that has those before it. Streams reach it without further commits.
   func present(_ session: ComputeSession) async throws(SQLError) -> (lsn: UInt64, snapshot: KeptSnapshot) {
     var snapshot = try await session.transactions.keepSnapshot()
-    let needed = slots.isEmpty ? [] : shards.client.image.tabletCounts.keys.sorted()
+    let known = shards.client.image
+    let needed =
+      slots.isEmpty ? [] : known.tabletCounts.keys.filter { known.capabilities(of: $0).streamsChanges }.sorted()
     if let silent = needed.first(where: { !snapshot.shards.contains($0) }) {
       throw SQLError(.connectionFailure, "shard \(silent) does not answer", hint: "Retry later.")
     }

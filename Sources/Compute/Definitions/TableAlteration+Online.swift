@@ -75,7 +75,9 @@ enum LargeTables {
   ) async throws(SQLError) -> [TableCopy] {
     var copies: [TableCopy] = []
     for old in before.leaves(of: id) {
-      guard var new = after.tables[old.id], !new.isMirror, touchesRows(old, new, before, after) else { continue }
+      guard var new = after.tables[old.id], !new.isMirror, touchesRows(old, new, before, after),
+        before.tablets(of: old.id).allSatisfy({ before.capabilities(of: $0.shardID).altersOnline })
+      else { continue }
       let schema = TabletSchema.quoted(before.schemas[old.schemaID]?.name ?? "public")
       let rows = try await count("SELECT count(*) FROM \(schema).\(TabletSchema.quoted(old.name))") ?? 0
       guard rows >= minimumRows else { continue }

@@ -235,7 +235,7 @@ final class StorageCall: ShardCall {
   private func advance() async throws(ShardFailure) {
     if let (response, node) = unread.take() { return await take(response, from: node) }
     switch state {
-    case .created: guard send() else { throw .unavailable(search.reason) }
+    case .created: guard send() else { throw client.failure(toReach: request.shardID, search) }
     case .open(let answers, let node):
       do throws(RPCError) {
         guard let response = try await answers.reader.next() else { return finish(.success(())) }

@@ -249,7 +249,7 @@ package final class StorageClient: ShardAccess {
     var wasAsked = false
     while true {
       guard let node = leader(of: shardID, search), let link = watchedLink(to: node, contact(with: shardID)) else {
-        throw wasAsked ? .interrupted(search.reason) : .unavailable(search.reason)
+        throw wasAsked ? .interrupted(search.reason) : failure(toReach: shardID, search)
       }
       let response: Response
       let askedAt = Loop.now
@@ -389,6 +389,16 @@ package final class StorageClient: ShardAccess {
       return nil
     }
     return search.next(shard.replicas)
+  }
+
+  /// Why there is no node to ask.
+  func failure(toReach shardID: ShardID, _ search: LeaderSearch) -> ShardFailure {
+    guard image().shards[shardID]?.isLeftOut == true else { return .unavailable(search.reason) }
+    let error = SQLError(
+      .objectNotInPrerequisiteState, "the rows of shard \(shardID) were not restored",
+      detail: "It is a MySQL shard, which the backup has left out.",
+      hint: "Drop its tables, and load them again from a backup of the MySQL servers.")
+    return .statement(error, nil)
   }
 
   /// A new node may be named as leader before the metadata about it have arrived here.

@@ -2,6 +2,13 @@ import Metadata
 
 // What `RebalanceSettings.Mode.needed` changes in balancing: tables move for a reason, and with those that they are used with.
 extension RebalanceCluster {
+  /// Without the shards whose tables the manager leaves alone.
+  package var balancedPart: RebalanceCluster {
+    let others = Set(shards.filter { !$0.isBalanced }.map(\.id))
+    guard !others.isEmpty else { return self }
+    return RebalanceCluster(shards: shards.filter(\.isBalanced), tablets: tablets.filter { !others.contains($0.shard) })
+  }
+
   /// How far the shards of a class are apart at most.
   package var differences: (bytes: UInt64, load: Double) {
     let sizes = Dictionary(tablets.map { ($0.shard, $0.sizeBytes) }, uniquingKeysWith: &+)

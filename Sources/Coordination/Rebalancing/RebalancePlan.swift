@@ -14,6 +14,8 @@ package struct RebalanceCluster: Sendable {
     package var shardClass: String
     /// The leader's use of its event loop or of its cores, whichever is higher, from 0 to 1.
     package var processorUse = 0.0
+    /// If not, tablets come and go only for a drain, or for the class that their table names.
+    package var isBalanced = true
     package init(
       id: ShardID, isDraining: Bool = false, capacityBytes: UInt64? = nil, space: DiskSpace? = nil,
       shardClass: String = ShardClass.hot

@@ -89,7 +89,7 @@ package struct RebalancePlanner {
     planner.drain()
     if options.sortsByClass { planner.sortByClass() }
     if options.evensOut {
-      for shardClass in planner.classes.indices { planner.evenOut(shardClass) }
+      for shardClass in planner.classes.indices where planner.isBalanced(shardClass) { planner.evenOut(shardClass) }
     }
     return planner.result()
   }
@@ -169,11 +169,16 @@ package struct RebalancePlanner {
     classes.firstIndex(of: name).flatMap { hasTaker[$0] ? $0 : nil }
   }
 
-  /// The class in which to place a tablet: its own, else that of its shard, else hot, else any.
+  /// The class in which to place a tablet: its own, else that of its shard, else hot, else any that is balanced.
   private func shardClass(of tablet: RebalanceCluster.Tablet, at place: Int) -> Int? {
     if let own = takingClass(tablet.shardClass) { return own }
     if hasTaker[classOfShard[place]] { return classOfShard[place] }
-    return takingClass(ShardClass.hot) ?? hasTaker.firstIndex(of: true)
+    return takingClass(ShardClass.hot) ?? classes.indices.first { hasTaker[$0] && isBalanced($0) }
+  }
+
+  /// All shards of a class are of one kind.
+  private func isBalanced(_ shardClass: Int) -> Bool {
+    classOfShard.firstIndex(of: shardClass).map { shards[$0].isBalanced } ?? true
   }
 
   /// Where to reunite a group: at the shard that already has most of it and room for the rest. nil: nowhere for now.

@@ -95,17 +95,19 @@ package struct UsageMeter: Sendable {
     var groups: [GroupPlace: UInt64] = [:]
     var classifier = ShardClassifier(image, timeMicroseconds: timeMicroseconds)
     let families = Self.familyGroups(image, &classifier)
+    // Mirror tables never move.
+    let movable = image.tablets.values.filter { !$0.isMirror && image.shards[$0.shardID]?.isLeftOut != true }
     return RebalanceCluster(
-      shards: image.shards.values.sorted { $0.id < $1.id }.map {
+      shards: image.shards.values.filter { !$0.isLeftOut }.sorted { $0.id < $1.id }.map {
         let disk = disks[$0.id]
         var shard = RebalanceCluster.Shard(
           id: $0.id, isDraining: $0.isDraining, capacityBytes: disk.map { $0.sizeBytes &+ $0.space.roomBytes },
           space: disk?.space, shardClass: $0.shardClass)
         shard.processorUse = processors[$0.id]?.use ?? 0
+        shard.isBalanced = $0.capabilities.isBalanced
         return shard
       },
-      // Mirror tables are on all shards and never move.
-      tablets: image.tablets.values.filter { !$0.isMirror }.sorted { $0.id < $1.id }.map { tablet in
+      tablets: movable.sorted { $0.id < $1.id }.map { tablet in
         let entry = entries[tablet.id]
         var group = families[tablet.id]
         if hasGroups, let place = image.groupPlace(of: tablet.id) {

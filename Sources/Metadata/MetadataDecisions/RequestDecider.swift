@@ -36,6 +36,8 @@ package func decide(
       for table in tables { try AttachmentDecider(decision).checkAttachments(of: table, in: after) }
     }
     AlterTableDecider(decision).joinAlterations(since: image)
+    try PlacementDecider(decision).checkKindsOfClasses()
+    try CapabilityDecider.check(decision, since: image, in: request.definingTransaction)
     try TransactionDecider(decision).checkDefinitions(ofOthersThan: request.definingTransaction, since: image)
     return .success(decision.events)
   } catch {

@@ -16,6 +16,12 @@ package struct ShardReplicas {
   private static let patienceMilliseconds = 30_000
 
   package init(_ client: MetadataClient, _ id: ShardID, tls: TLSConfiguration, timeoutSeconds: Int) throws {
+    guard client.image.capabilities(of: id).hasRaftGroup else {
+      throw CommandFailure(
+        description: "Shard \(id) is a MySQL shard, whose replicas cannot be changed. "
+          + "'kunlog cluster status' shows its servers. Its wrappers rebuild a server that is blank or has diverged. "
+          + "For other servers, add a shard (kunlog shard add --mysql), and drain this one.")
+    }
     guard let group = ReplicationGroupClient(of: id, in: client.image, tls: tls) else {
       throw CommandFailure(description: "Shard \(id) has no replicas.")
     }

@@ -232,9 +232,20 @@ struct DescriberTests {
       ShardDefinition(id: shard, name: "s", replicas: []),
       [
         { $0.name = "x" }, { $0.replicas = [node] }, { $0.isDraining = true }, { $0.shardClass = "cold" },
-        { $0.fullsync.level = 1 },
+        { $0.fullsync.level = 1 }, { $0.mysql = MySQLReplication(servers: [:]) },
       ]
     ) { describer.describe($0) }
+    check(
+      MySQLReplication(servers: [:]),
+      [
+        { $0.servers[node] = .init(host: "h", port: 1) }, { $0.term = 2 }, { $0.primary = node },
+        { $0.successor = node }, { $0.hasHadPrimary = true },
+      ]
+    ) { replication in
+      var definition = ShardDefinition(id: shard, name: "s", replicas: [])
+      definition.mysql = replication
+      return describer.describe(definition)
+    }
     check(
       TabletDefinition(id: TabletID(rawValue: 1), tableID: id, shardID: ShardID(rawValue: 2)),
       [

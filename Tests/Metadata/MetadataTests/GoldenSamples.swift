@@ -58,6 +58,9 @@ let goldenSamples: [Event] = {
     .node(.epochFenced(LoopEpoch(loop: node, number: 41), reason: "it does not answer")),
     .node(.epochRetired(LoopEpoch(loop: node, number: 41))),
     .shard(.fullsyncSet(shard, Fullsync(level: 2, timeoutMilliseconds: 1500))),
+    .shard(.serversDeclared(shard, [node: .init(host: "10.0.0.7", port: 3306)])),
+    .shard(.electionBegun(shard, term: 5, successor: node, reason: "maintenance")),
+    .shard(.primaryChosen(shard, term: 5, node)),
     .tableOptionsChanged(object, options: ["cold_after": "90 days", "shard_class": "ssd"]),
   ]
   samples.append(

@@ -299,6 +299,10 @@ import Testing
       .shard(.setClass(ShardID(rawValue: 3), "cold")),
       .shard(.setClass(ShardID(rawValue: 3), "hot")),
       .shard(.setFullsync(ShardID(rawValue: 3), Fullsync(level: 2, timeoutMilliseconds: 500))),
+      .mysqlShard(.declare(ShardID(rawValue: 3), servers: [NodeID(rawValue: 4): .init(host: "h", port: 3306)])),
+      .mysqlShard(.beginElection(ShardID(rawValue: 3), term: 2, successor: NodeID(rawValue: 4), reason: "r")),
+      .mysqlShard(.beginElection(ShardID(rawValue: 3), term: 2, successor: nil, reason: "")),
+      .mysqlShard(.choosePrimary(ShardID(rawValue: 3), term: 2, NodeID(rawValue: 4))),
       .createShard(ShardDraft(replicas: [NodeID(rawValue: 4)], shardClass: "hot")),
       .setTableOptions(id, set: ["shard_class": "cold"], reset: ["cold_after", "fillfactor"]),
     ]

@@ -44,7 +44,11 @@ struct AutomaticMirrorDecider {
         default: event.redefinedTable(before).map { image.tablets(of: $0) } ?? []
         }
       for tablet in tablets {
-        if let mirror = tablet.automaticMirror { close(mirror, of: tablet) }
+        guard var mirror = tablet.automaticMirror else { continue }
+        if case .migration(.planned(let plan)) = event, !image.capabilities(of: plan.target).holdsCopies {
+          mirror.isWanted = false
+        }
+        close(mirror, of: tablet)
       }
     }
   }

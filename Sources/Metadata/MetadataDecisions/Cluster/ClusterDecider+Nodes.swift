@@ -69,6 +69,7 @@ extension ClusterDecider {
     if decision.image.removedNodes.contains(replica) { return }
     let shard = try decision.shard(id)
     guard shard.replicas.contains(replica) else { return }
+    try checkHasRaftGroup(shard)
     guard shard.replicas.count > 1 else {
       throw Rejection(
         .objectNotInPrerequisiteState, "node \(replica) is the last replica of shard \(id)",

@@ -36,6 +36,7 @@ extension ClusterDecider {
     try decision.checkRemark(reason)
     guard !shard.isDraining else { return }
     try checkIsNotLast(id, "drained")
+    try checkHasNoLostTables(shard)
     if let migration = openMigrations(of: id).first(where: { $0.plan.target == id }) {
       throw Rejection(
         .objectInUse, "tablet \(migration.plan.tabletID) is moving to shard \(id)", detail: "It is \(migration.text).",
@@ -50,6 +51,7 @@ extension ClusterDecider {
     if decision.image.removedShards.contains(id) { return }
     let shard = try decision.shard(id)
     try checkIsNotLast(id, "removed")
+    try checkHasNoLostTables(shard)
     if let count = decision.image.tabletCounts[id] {
       throw Rejection(
         .dependentObjectsStillExist, "shard \(id) still has \(count) tablets",
@@ -75,12 +77,20 @@ extension ClusterDecider {
   }
 
   private func checkIsNotLast(_ id: ShardID, _ what: String) throws(Rejection) {
-    guard !decision.image.shards.values.contains(where: { $0.id != id && !$0.isDraining }) else {
+    guard !decision.image.shards.values.contains(where: { $0.id != id && $0.takesTablets }) else {
       return try PlacementDecider(decision).checkIsNotLastOfClass(id, what)
     }
     throw Rejection(
       .objectNotInPrerequisiteState, "shard \(id) cannot be \(what): no other shard takes tablets",
       hint: "Add one first: kunlog shard add.")
+  }
+
+  private func checkHasNoLostTables(_ shard: ShardDefinition) throws(Rejection) {
+    guard shard.isLeftOut, let count = decision.image.tabletCounts[shard.id] else { return }
+    throw Rejection(
+      .dependentObjectsStillExist, "shard \(shard.id) has \(count) tablets without rows",
+      detail: "It was left out of the backup from which this cluster was restored.",
+      hint: "Drop their tables first (kunlog shard show \(shard.id) lists them).")
   }
 
   private func openMigrations(of id: ShardID) -> [Migration] {

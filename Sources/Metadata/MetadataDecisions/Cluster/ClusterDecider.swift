@@ -47,6 +47,7 @@ struct ClusterDecider {
         hint: "Tokens are made by: kunlog access token create")
     }
     guard decision.image.settings[name] != value else { return }
+    if name == ShardClass.defaultSettingName, let value { try PlacementDecider(decision).checkDefaultClass(value) }
     decision.emit(.settingChanged(name: name, value: value))
   }
 
@@ -143,8 +144,17 @@ struct ClusterDecider {
   func addReplica(_ id: ShardID, _ replica: NodeID) throws(Rejection) {
     let shard = try decision.shard(id)
     guard !shard.replicas.contains(replica) else { return }
+    try checkHasRaftGroup(shard)
     try checkReplica(replica)
     decision.emit(.replicaAdded(id, replica))
+  }
+
+  /// An election counts on a majority of the servers with which the shard was created.
+  func checkHasRaftGroup(_ shard: ShardDefinition) throws(Rejection) {
+    guard !shard.capabilities.hasRaftGroup else { return }
+    throw Rejection(
+      .featureNotSupported, "the replicas of \(shard.capabilities.kindName) shard \(shard.id) cannot be changed",
+      hint: "Add a shard with the servers that you want (kunlog shard add --mysql), and drain this one.")
   }
 
   /// Requires a storage node that serves no shard yet.

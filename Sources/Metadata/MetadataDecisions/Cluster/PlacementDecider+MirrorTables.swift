@@ -20,8 +20,13 @@ extension PlacementDecider {
         .featureNotSupported, "the primary key of a mirror table cannot be deferrable",
         detail: "The key identifies the rows of its copies.")
     }
-    let takers = decision.image.shards.values.filter { !$0.isDraining }.map(\.id).sorted()
-    return takers.isEmpty ? [try placement(nil, table: table.name, in: nil)] : takers
+    let takers = decision.image.mirrorShards
+    guard takers.isEmpty else { return takers }
+    let only = try placement(nil, table: table.name, in: nil)
+    throw Rejection(
+      .featureNotSupported,
+      "\(decision.image.capabilities(of: only).kindName) shard \(only) cannot hold mirror table \"\(table.name)\"",
+      detail: "The cluster has no shard that can.", hint: "Make it an ordinary table, or add an SQLite shard.")
   }
 
   /// The source and target of a migration of the tablet. To drop a copy, `target` is its shard, and `source` one that
@@ -53,6 +58,11 @@ extension PlacementDecider {
   ) throws(Rejection) {
     guard options.addsCopy else {
       guard tablet.isMirror else { return }
+      if case let capabilities = decision.image.capabilities(of: target), !capabilities.holdsCopies {
+        throw Rejection(
+          .featureNotSupported, "\(capabilities.kindName) shard \(target) cannot hold mirror table \"\(name)\"",
+          hint: "Joins read the table on its other shards.")
+      }
       throw Rejection(
         .objectNotInPrerequisiteState, "mirror table \"\(name)\" cannot move: it has a copy on every shard",
         hint: "The manager creates copies on added shards, and drops those on drained ones.")

@@ -8,7 +8,59 @@ extension PlacementDecider {
     try checkClassName(name)
     guard shard.shardClass != name else { return }
     if shard.shardClass == ShardClass.hot, !shard.isDraining { try checkIsNotLastHot(id, "made \(name)") }
+    try checkIsNotLastDefault(shard, "made \(name)")
     decision.emit(.shard(.classSet(id, name)))
+  }
+
+  /// The manager moves tables within a class, so a class has shards of one kind. `hot` and `cold` are SQLite's.
+  func checkKindsOfClasses() throws(Rejection) {
+    for event in decision.events {
+      let id: ShardID? =
+        switch event {
+        case .shardCreated(let shard): shard.id
+        case .shard(.classSet(let id, _)): id
+        default: nil
+        }
+      guard let shard = id.flatMap({ decision.image.shards[$0] }),
+        let other = kinds(ofClass: shard.shardClass).first(where: { $0 != shard.capabilities })
+      else { continue }
+      throw Rejection(
+        .featureNotSupported,
+        "\(shard.capabilities.kindName) shard \(shard.id) cannot be of class \(shard.shardClass), which is for "
+          + "\(other.kindName) shards",
+        hint: "Give it another class.")
+    }
+  }
+
+  private func kinds(ofClass name: String) -> [ShardCapabilities] {
+    ([ShardClass.hot, ShardClass.cold].contains(name) ? [.sqlite] : [])
+      + decision.image.shards.values.filter { $0.shardClass == name }.map(\.capabilities)
+  }
+
+  /// Checks the class for new tables that name none.
+  func checkDefaultClass(_ name: String) throws(Rejection) {
+    try checkClassName(name)
+    guard decision.image.hasTaker(ofClass: name) else {
+      throw Rejection(
+        .objectNotInPrerequisiteState, "no shard of class \(name) takes tables",
+        hint: "Add one first: kunlog shard add.")
+    }
+    guard name == ShardClass.hot || !kinds(ofClass: name).contains(where: \.isBalanced) else {
+      throw Rejection(
+        .featureNotSupported, "the default class must be hot or a class of MySQL shards, not \(name)",
+        detail: "The manager moves tables that name no class from other SQLite shards to hot ones.",
+        hint: "Name the class for each table: WITH (shard_class = \(name)).")
+    }
+  }
+
+  private func checkIsNotLastDefault(_ shard: ShardDefinition, _ what: String) throws(Rejection) {
+    guard decision.image.settings[ShardClass.defaultSettingName] == shard.shardClass, !hasOtherTaker(than: shard),
+      !shard.isLeftOut
+    else { return }
+    throw Rejection(
+      .objectNotInPrerequisiteState,
+      "shard \(shard.id) cannot be \(what): it is the last one of the default class \(shard.shardClass)",
+      hint: "Choose another class first: kunlog shard set-default hot.")
   }
 
   func checkClassName(_ name: String) throws(Rejection) {
@@ -25,18 +77,23 @@ extension PlacementDecider {
     guard let shard = decision.image.shards[id], shard.shardClass != ShardClass.hot else {
       return try checkIsNotLastHot(id, what)
     }
-    guard !hasOtherTaker(than: shard) else { return }
+    try checkIsNotLastDefault(shard, what)
+    guard !hasOtherTaker(than: shard), !shard.isLeftOut else { return }
     let count = decision.image.tablets.values.count { $0.shardID == id && !$0.isMirror }
     guard count > 0 else { return }
     throw Rejection(
       .objectNotInPrerequisiteState,
       "shard \(id) cannot be \(what): it is the last one of class \(shard.shardClass), and has \(count) tablets",
-      hint: "Add another one first: kunlog shard add --class \(shard.shardClass). Or let its tablets go to hot shards: "
-        + "kunlog shard set-class \(id) hot.")
+      hint: shard.capabilities.isBalanced
+        ? "Add another one first: kunlog shard add --class \(shard.shardClass). Or let its tablets go to hot shards: "
+          + "kunlog shard set-class \(id) hot."
+        : "Move its tables away first (kunlog table move), or add another shard of that class.")
   }
 
   private func checkIsNotLastHot(_ id: ShardID, _ what: String) throws(Rejection) {
     guard let shard = decision.image.shards[id], !hasOtherTaker(than: shard) else { return }
+    // Once all tables are on MySQL shards and new ones go there, a cluster needs no hot shard.
+    if decision.image.defaultShardClass != ShardClass.hot, decision.image.tabletCounts[id] == nil { return }
     throw Rejection(
       .objectNotInPrerequisiteState,
       "shard \(id) cannot be \(what): no other shard of class hot takes tables",
@@ -44,17 +101,18 @@ extension PlacementDecider {
   }
 
   private func hasOtherTaker(than shard: ShardDefinition) -> Bool {
-    decision.image.shards.values.contains { $0.id != shard.id && $0.shardClass == shard.shardClass && !$0.isDraining }
+    decision.image.shards.values.contains { $0.id != shard.id && $0.shardClass == shard.shardClass && $0.takesTablets }
   }
 
   // Tables.
 
   /// Refuses to place a table on a shard of another class. If its class has no shard, any other is allowed; so is one
-  /// of the class of its current shard.
+  /// of the class of its current shard. A table that names no class may be put on any MySQL shard.
   /// - Parameter source: its current shard; nil: the table is new.
   func checkClass(of table: TableDefinition, on shard: ShardDefinition, from source: ShardID?) throws(Rejection) {
     let stated = decision.image.statedClass(of: table)
     if shard.shardClass == stated || (shard.shardClass == ShardClass.cold && decision.image.mayExpire(table)) { return }
+    if !shard.capabilities.isBalanced, decision.image.namedClass(of: table) == nil { return }
     let isNew = source == nil
     if let source,
       !decision.image.hasTaker(ofClass: stated) || decision.image.shards[source]?.shardClass == shard.shardClass

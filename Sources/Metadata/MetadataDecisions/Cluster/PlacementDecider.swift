@@ -29,7 +29,7 @@ struct PlacementDecider {
 
   /// The shard of a new tablet: that of its group's tablets for the same place, else as `placement` decides.
   func placement(_ requested: ShardID?, of table: TableDefinition) throws(Rejection) -> ShardID {
-    let shardClass = decision.image.statedClass(of: table)
+    let shardClass = decision.image.namedClass(of: table) ?? decision.image.defaultShardClass
     if let requested { try checkClass(of: table, on: try decision.shard(requested), from: nil) }
     guard let place = decision.image.groupPlace(of: table) else {
       let emptiest = try placement(requested, table: table.name, in: shardClass)
@@ -38,7 +38,7 @@ struct PlacementDecider {
     var counts: [ShardID: Int] = [:]
     for tablet in decision.image.tablets(at: place) { counts[decision.image.destination(of: tablet), default: 0] += 1 }
     // If there are several, the manager is about to bring them together.
-    let present = counts.keys.filter { decision.image.shards[$0]?.isDraining == false }.min { left, right in
+    let present = counts.keys.filter { decision.image.shards[$0]?.takesTablets == true }.min { left, right in
       counts[left] != counts[right] ? counts[left, default: 0] > counts[right, default: 0] : left < right
     }
     guard let present else { return try placement(requested, table: table.name, in: shardClass) }
@@ -58,7 +58,7 @@ struct PlacementDecider {
     guard settings.mode == .needed else { return emptiest }
     let most = (image.tabletCounts[emptiest] ?? 0) + Self.mostExtraTablets
     return image.neighbourShards(of: table).first { id in
-      image.shards[id]?.isDraining == false && image.shards[id]?.shardClass == image.shards[emptiest]?.shardClass
+      image.shards[id]?.takesTablets == true && image.shards[id]?.shardClass == image.shards[emptiest]?.shardClass
         && !settings.crowded.contains(id) && image.tabletCounts[id] ?? 0 < most
     } ?? emptiest
   }
@@ -112,19 +112,21 @@ struct PlacementDecider {
     // come last too.
     let lacking = Set(decision.image.missingCopies.map(\.shard) + RebalanceSettings(decision.image).crowded)
     let shards = decision.image.shards.values.filter { shardClass == nil || $0.shardClass == shardClass }
-    let takers = shards.filter { !$0.isDraining }.map(\.id)
+    let takers = shards.filter(\.takesTablets).map(\.id)
     let complete = takers.filter { !lacking.contains($0) }
     let byLoad = (complete.isEmpty ? takers : complete).min { left, right in
       let (leftCount, rightCount) = (decision.image.tabletCounts[left] ?? 0, decision.image.tabletCounts[right] ?? 0)
       return leftCount != rightCount ? leftCount < rightCount : left < right
     }
     guard let byLoad else {
-      if let shardClass, decision.image.shards.values.contains(where: { !$0.isDraining }) {
+      if let shardClass, decision.image.shards.values.contains(where: \.takesTablets) {
         throw Rejection(
           .objectNotInPrerequisiteState, "there is no shard of class \(shardClass) to place table \"\(table)\" on",
-          detail: shards.isEmpty ? nil : "All of that class are being drained.",
-          hint: "Add one: kunlog shard add --class \(shardClass). Or give one that class: kunlog shard set-class N "
-            + "\(shardClass).")
+          detail: shards.contains(where: \.isDraining) ? "All of that class are being drained." : nil,
+          hint: shardClass == ShardClass.mysql
+            ? "Add one: kunlog shard add --mysql URL,URL,URL."
+            : "Add one: kunlog shard add --class \(shardClass). Or give one that class: kunlog shard set-class N "
+              + "\(shardClass).")
       }
       throw Rejection(
         .objectNotInPrerequisiteState, "there is no shard to place table \"\(table)\" on",
@@ -134,8 +136,13 @@ struct PlacementDecider {
     return byLoad
   }
 
-  /// Refuses to place a tablet on a shard that is being drained.
+  /// Refuses to place a tablet on a shard that is being drained, or has no servers.
   func checkTakesTablets(_ shard: ShardDefinition) throws(Rejection) {
+    guard !shard.isLeftOut else {
+      throw Rejection(
+        .objectNotInPrerequisiteState, "shard \(shard.id) has no servers: it takes no tablets",
+        detail: "It was left out of the backup from which this cluster was restored.", hint: "Name another shard.")
+    }
     guard shard.isDraining else { return }
     throw Rejection(
       .objectNotInPrerequisiteState, "shard \(shard.id) is being drained: it takes no tablets",

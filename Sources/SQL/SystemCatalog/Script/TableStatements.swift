@@ -104,7 +104,9 @@ struct TableStatements: CatalogPart {
   private func chosenShard(of table: TableDefinition) -> ShardID? {
     guard create.pinsShards, let tablet = image.tablets(of: table.id).first, tablet.isPinned, tablet.piece == nil,
       !table.isMirror,
-      image.groupPlace(of: table) == nil, image.shards[tablet.shardID]?.shardClass == image.statedClass(of: table)
+      image.groupPlace(of: table) == nil, let shard = image.shards[tablet.shardID],
+      shard.shardClass == image.statedClass(of: table)
+        || !shard.capabilities.isBalanced && image.namedClass(of: table) == nil
     else { return nil }
     return tablet.shardID
   }

@@ -64,7 +64,8 @@ final class StreamSource {
 
   private func noteSlots() {
     let shard = service.configuration.shardID
-    starts = service.feed.image.streams.slots.filter { $0.value.invalidation == nil }.mapValues {
+    let isRead = service.feed.image.capabilities(of: shard).streamsChanges
+    starts = service.feed.image.streams.slots.filter { isRead && $0.value.invalidation == nil }.mapValues {
       // While a slot is being created, nothing is dropped.
       $0.position?.places[shard]?.index ?? 0
     }

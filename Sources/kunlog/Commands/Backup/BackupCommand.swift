@@ -95,6 +95,7 @@ struct BackupCreate: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
   @OptionGroup var place: RepositoryOptions
+  @OptionGroup var leftOut: LeftOutOption
   @Flag(name: .long, help: "Store all data again, even chunks that the last backup already has.")
   var full = false
   @Option(name: .long, help: "Keep this many backups; delete older ones and their archived logs.")
@@ -112,7 +113,7 @@ struct BackupCreate: AsyncParsableCommand {
   @LoopActor
   func run() async throws {
     let repository = try place.open()
-    let writer = try await BackupWriter(cluster, repository)
+    let writer = try await BackupWriter(cluster, repository, leftOut)
     defer { writer.close() }
     let previous = try repository.backups().last
     if let previous, let base = try? repository.step(of: previous, at: previous.first) {
@@ -122,7 +123,7 @@ struct BackupCreate: AsyncParsableCommand {
     let step = try await writer.create(bytesPerSecond: maxRate.map { Int($0) * 1_000_000 })
     print(
       "backup of \(AuditTime.text(step.time)): \(step.shards.count) shards, \(ByteText.size(step.pieces.reduce(0) { $0 + $1.sizeBytes })); "
-        + "\(ByteText.size(UInt64(repository.writtenBytes))) were written")
+        + "\(ByteText.size(UInt64(repository.writtenBytes))) were written" + LeftOutShards(step.leftOutShards).remark)
     if let previous {
       do { try await writer.extend(previous, isLast: true) } catch {
         StandardStream.error.write(
@@ -142,6 +143,7 @@ struct BackupArchive: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
   @OptionGroup var place: RepositoryOptions
+  @OptionGroup var leftOut: LeftOutOption
   @Option(name: .long, help: "Keep archiving, even after errors, with a pause of this many seconds between runs.")
   var every: Int?
 
@@ -152,12 +154,15 @@ struct BackupArchive: AsyncParsableCommand {
   @LoopActor
   func run() async throws {
     let repository = try place.open()
-    let writer = try await BackupWriter(cluster, repository)
+    let writer = try await BackupWriter(cluster, repository, leftOut)
     defer { writer.close() }
+    // With --every, later errors are only printed.
+    if every != nil { try await writer.requireAllShards() }
     while true {
       do {
         let step = try await writer.extend(try repository.requireBackups().last!)
-        StandardStream.output.write("archived up to \(AuditTime.text(step.moment))\n")
+        StandardStream.output.write(
+          "archived up to \(AuditTime.text(step.moment))\(LeftOutShards(step.leftOutShards).remark)\n")
       } catch  where every != nil {
         StandardStream.error.write("Nothing was archived: \(error)\n")
       }
@@ -181,8 +186,10 @@ struct BackupVerify: AsyncParsableCommand {
     var good: Set<BackupStep.Piece> = []
     var isWhole = true
     for backup in try repository.requireBackups() {
+      let steps: [BackupStep]
       do {
-        let pieces = Array(Set(try repository.chain(of: backup, to: backup.last).flatMap(\.pieces)).subtracting(good))
+        steps = try repository.chain(of: backup, to: backup.last)
+        let pieces = Array(Set(steps.flatMap(\.pieces)).subtracting(good))
         var reader = repository.reader(of: pieces)
         let progress = ProgressBar("pieces")
         defer { progress.finish() }
@@ -196,7 +203,7 @@ struct BackupVerify: AsyncParsableCommand {
         print("\(repository.span(of: backup)): \(error)")
         continue
       }
-      print("\(repository.span(of: backup)): whole")
+      print("\(repository.span(of: backup)): whole" + LeftOutShards(steps.flatMap(\.leftOutShards)).remark)
     }
     guard isWhole else { throw ExitCode(1) }
   }

@@ -26,8 +26,18 @@ struct BackupList: AsyncParsableCommand {
     var indexes: [UInt64]
     var shards: Int
     var bytes: UInt64
+    /// The MySQL shards whose rows it lacks; nil: none.
+    var leftOutShards: [UInt32]?
 
-    init(_ range: RestorableRanges.Range, base: BackupStep) {
+    enum CodingKeys: String, CodingKey {
+      case from, until, indexes, shards, bytes
+      case leftOutShards = "left_out_shards"
+    }
+
+    /// - Parameter steps: the backup's first, and any later ones.
+    init(_ range: RestorableRanges.Range, steps: [BackupStep]) {
+      let (base, leftOut) = (steps[0], LeftOutShards(steps.flatMap(\.leftOutShards)))
+      leftOutShards = leftOut.isEmpty ? nil : leftOut.numbers
       (from, until) = (AuditTime.text(range.from.time), AuditTime.text(range.until.time))
       indexes = range.from.index <= range.until.index ? [range.from.index, range.until.index] : []
       (shards, bytes) = (base.shards.count, base.pieces.reduce(0) { $0 + $1.sizeBytes })
@@ -37,12 +47,14 @@ struct BackupList: AsyncParsableCommand {
   func run() async throws {
     let repository = try place.open()
     let listed = try quick ? ends(repository) : ranges(repository)
-    var table = TextTable(header: ["from", "until", "indexes", "shards", "size"])
+    let lacksShards = listed.contains { $0.leftOutShards != nil }
+    var table = TextTable(header: ["from", "until", "indexes", "shards", "size"] + (lacksShards ? ["left out"] : []))
     for row in listed {
-      table.add([
-        row.from, row.until, row.indexes.map(String.init).joined(separator: " to "), "\(row.shards)",
-        ByteText.size(row.bytes),
-      ])
+      table.add(
+        [
+          row.from, row.until, row.indexes.map(String.init).joined(separator: " to "), "\(row.shards)",
+          ByteText.size(row.bytes),
+        ] + (lacksShards ? [row.leftOutShards.map { LeftOutShards($0).description } ?? ""] : []))
     }
     print(json ? JSONOutput.text(listed) : table.text)
   }
@@ -50,7 +62,8 @@ struct BackupList: AsyncParsableCommand {
   private func ends(_ repository: Repository) throws -> [Listed] {
     try repository.backups().map { backup in
       let base = try repository.step(of: backup, at: backup.first)
-      return Listed(.init(base, try repository.step(of: backup, at: backup.last)), base: base)
+      let last = try repository.step(of: backup, at: backup.last)
+      return Listed(.init(base, last), steps: [base, last])
     }
   }
 
@@ -68,7 +81,7 @@ struct BackupList: AsyncParsableCommand {
         var ranges = found.ranges
         // An index stands for the moment before the next record, which is in the lost part.
         if isCutOff, !ranges.isEmpty { ranges[ranges.count - 1].until.index -= 1 }
-        return ranges.map { Listed($0, base: steps[0]) }
+        return ranges.map { Listed($0, steps: steps) }
       } catch {
         warn("it is left out, but moments before the damage may still be restored. \(error)")
         return []

@@ -20,6 +20,7 @@ struct BackupRestore: AsyncParsableCommand {
       """)
 
   @OptionGroup var place: RepositoryOptions
+  @OptionGroup var leftOut: LeftOutOption
   @Option(name: .long, help: "The new cluster's directory, which must not exist.")
   var into: String
   @Option(name: .long, help: "The time to restore to (default: the latest possible): \(AuditTime.help).")
@@ -32,7 +33,8 @@ struct BackupRestore: AsyncParsableCommand {
       received the DROP.
       """)
   var index: UInt64?
-  @Option(name: .long, help: "The new cluster's description file. It must list the same shards as the old cluster.")
+  @Option(
+    name: .long, help: "The new cluster's description file. It must list the same SQLite shards as the old cluster.")
   var description: String?
   @Option(name: .long, help: "Without --description: the new cluster's PostgreSQL port. Its MySQL port is one higher.")
   var postgresPort = 5501
@@ -101,6 +103,8 @@ struct BackupRestore: AsyncParsableCommand {
           + "Check the restored data, or restore with --index, which uses no clock.\n")
     }
     let image = point.contents.image
+    // The restore of single tables refuses only those that are on such a shard.
+    if to == nil { _ = try leftOut.shards(of: image) }
     let layout = try layout(described, image)
     let partial = ClusterDirectory(path: "\(directory.path).partial-\(layout.clusterID.prefix(8))")
     defer { try? FileSystem.remove(partial.path) }
@@ -130,7 +134,7 @@ struct BackupRestore: AsyncParsableCommand {
   }
 
   private func layout(_ described: ClusterDescription?, _ image: Image) throws -> ClusterLayout {
-    let shards = image.shards.keys.map(\.rawValue).sorted()
+    let shards = image.shards.values.filter(\.capabilities.isBackedUp).map(\.id.rawValue).sorted()
     var empty = ClusterLayout.empty()
     empty.lastNodeID = image.highestNodeID
     if let described {

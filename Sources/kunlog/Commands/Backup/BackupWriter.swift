@@ -16,12 +16,13 @@ import Reports
 @LoopActor
 final class BackupWriter {
   private let repository: Repository
+  private let leftOut: LeftOutOption
   private let client: MetadataClient
   private let tls: TLSConfiguration
   private let channels: NodeChannels
 
-  init(_ cluster: ClusterOptions, _ repository: Repository) async throws {
-    self.repository = repository
+  init(_ cluster: ClusterOptions, _ repository: Repository, _ leftOut: LeftOutOption) async throws {
+    (self.repository, self.leftOut) = (repository, leftOut)
     tls = try cluster.tls()
     channels = NodeChannels(tls: tls)
     client = try await cluster.connect(principal: "backup")
@@ -30,6 +31,12 @@ final class BackupWriter {
   func close() {
     channels.close()
     client.stop()
+  }
+
+  /// Throws if a shard would be left out without the operator's consent.
+  func requireAllShards() async throws {
+    try await client.catchUp()
+    _ = try leftOut.shards(of: client.image)
   }
 
   func requireOwn(_ step: BackupStep) throws {
@@ -42,7 +49,7 @@ final class BackupWriter {
 
   /// - Parameter bytesPerSecond: the limit for each shard.
   func create(bytesPerSecond: Int?) async throws -> BackupStep {
-    try await client.catchUp()
+    try await requireAllShards()
     let holder = Loop.wallClockMicroseconds()
     let progress = ProgressBar("MB")
     var (done, sizes) = (0, [UInt32: UInt64]())
@@ -68,7 +75,9 @@ final class BackupWriter {
     try put(step, started: started)
     try await confirm(step, image)
     await release(holder)
-    let note = "the backup of \(RecordTime.text(step.time)) is complete: \(ByteText.size(UInt64(done))) of snapshots"
+    let note =
+      "the backup of \(RecordTime.text(step.time)) is complete: \(ByteText.size(UInt64(done))) of snapshots"
+      + LeftOutShards(step.leftOutShards).remark
     // The backup is good without it.
     _ = try? await client.append([.recordNote(topic: BackupNote.topic, content: Array(note.utf8))])
     return step
@@ -103,7 +112,9 @@ final class BackupWriter {
     try await loopSleep(milliseconds: 2)
     try await client.catchUp()
     let image = client.image
-    return (.with { ($0.time, $0.clusterID) = (time, Data(image.clusterID?.rawValue ?? [])) }, image)
+    var step = BackupStep.with { ($0.time, $0.clusterID) = (time, Data(image.clusterID?.rawValue ?? [])) }
+    step.leftOutShards = try leftOut.shards(of: image).numbers
+    return (step, image)
   }
 
   /// - Parameter started: on the loop's clock.
@@ -143,11 +154,11 @@ final class BackupWriter {
     return try copy.finish()
   }
 
-  /// Runs the body for all shards side by side.
+  /// Runs the body for all shards that can be backed up, side by side.
   private func forShards<Result: Sendable>(
     _ image: Image, _ holder: Int64, _ body: @escaping @LoopActor (UInt32, ShardCopy) async throws -> Result
   ) async throws -> [UInt32: Result] {
-    let tasks = image.shards.values.map { shard in
+    let tasks = image.shards.values.filter(\.capabilities.isBackedUp).map { shard in
       (
         shard.id.rawValue,
         Task { @LoopActor in

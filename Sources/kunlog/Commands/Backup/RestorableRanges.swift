@@ -68,7 +68,8 @@ struct RestorableRanges {
 extension BackupStep {
   /// A shard that a restore of these metadata needs, and that was removed before this step.
   func missingShard(for image: Image) -> ShardID? {
-    image.shards.keys.filter { shards[$0.rawValue] == nil && $0.hasRows(in: image) }.min()
+    image.shards.values.filter(\.capabilities.isBackedUp).map(\.id)
+      .filter { shards[$0.rawValue] == nil && $0.hasRows(in: image) }.min()
   }
 }
 

@@ -33,7 +33,7 @@ struct RestorePoint {
     }
     contents = try reader.finish()
     if time != nil, !target.isAtStep {
-      let replicas = contents.image.shards.values.flatMap(\.replicas)
+      let replicas = contents.image.shards.values.filter(\.capabilities.isBackedUp).flatMap(\.replicas)
       try addArchivedNotes(to: &clocks)
       try target.refuse(ifMisledBy: clocks, storageNodeCount: replicas.count)
     }

@@ -13,10 +13,13 @@ struct RestoredTopology {
   init(_ original: Image, _ layout: ClusterLayout) throws {
     image = original
     try endSessions()
-    for shard in original.shards.values.sorted(by: { $0.id < $1.id }) {
+    for shard in original.shards.values.sorted(by: { $0.id < $1.id }) where shard.capabilities.isBackedUp {
       events += shard.replicas.flatMap { [Event.replicaRemoved(shard.id, $0), .nodeRemoved($0)] }
       limitFullsync(of: shard, followers: layout.processes.count { $0.shard == shard.id.rawValue } - 1)
     }
+    let leftOut = LeftOutRestoration(image)
+    events += leftOut.events
+    notices += leftOut.notices
     for process in layout.processes {
       events.append(.nodeRegistered(process.definition))
       if let shard = process.shard { events.append(.replicaAdded(ShardID(rawValue: shard), process.id)) }

@@ -40,6 +40,13 @@ struct TableRestore {
     let tables = try names.map { try Self.table($0, of: found, in: image) }
     let schema = tables.allSatisfy { image.schemas[$0.schemaID]?.name == schema } ? nil : schema
     let selection = TableSelection(tables.map(\.id), of: found, in: image, newSchema: schema, parse: CatalogText.parse)
+    for table in selection.tables {
+      let shards = image.tablets(of: table.id).map(\.shardID)
+      guard let shard = shards.first(where: { !image.capabilities(of: $0).isBackedUp }) else { continue }
+      throw CommandFailure(
+        description: "At that moment, table \(table.name) was on MySQL shard \(shard), so the backup lacks its rows. "
+          + "Restore it from a backup of the MySQL servers.")
+    }
     let (login, isKunlog) = try await RestoreConnection.Login(target: target).use { target in
       (target.login, try TableLoad(selection, into: target).isKunlog)
     }

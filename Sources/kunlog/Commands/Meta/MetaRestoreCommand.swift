@@ -76,9 +76,11 @@ struct MetaRestoreCommand: AsyncParsableCommand {
       MetaNodeConfiguration.Member(nodeID: NodeID(rawValue: $0.id), host: $0.endpoint.host, port: $0.endpoint.port)
     }
     let temporary = "\(directory).partial-\(getpid())"
+    let leftOut = LeftOutRestoration(contents.image)
     do {
       let restore = try MetaRestore(
-        contents, clusterID: clusterID, clusterName: name, members: members, principal: principal)
+        contents, clusterID: clusterID, clusterName: name, members: members, principal: principal,
+        further: leftOut.events)
       for member in member {
         let reader = try BackupReader(backup)
         try restore.write("\(temporary)/meta-\(member.id)", node: NodeID(rawValue: member.id)) { try reader.next() }
@@ -87,6 +89,7 @@ struct MetaRestoreCommand: AsyncParsableCommand {
       try FileSystem.rename(temporary, directory)
       let done = RestoreReport(report, directory, clusterID, restore.record, member)
       StandardStream.output.write((json ? JSONOutput.text(done) : done.text) + "\n")
+      for notice in leftOut.notices { StandardStream.error.write(notice + "\n") }
     } catch {
       try? FileSystem.remove(temporary)
       throw (error as? MetaNodeError).map { CommandFailure(description: $0.description) } ?? error

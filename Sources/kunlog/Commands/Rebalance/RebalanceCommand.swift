@@ -121,7 +121,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     for round in 0..<2 {
       if round > 0 { try await loopSleep(milliseconds: Int(seconds * 1000)) }
       let all = await usages.askAll()
-      for shard in client.image.shards.keys.sorted() {
+      for shard in client.image.shards.keys.sorted() where client.image.shards[shard]?.isLeftOut == false {
         guard let usage = all[shard] else {
           throw CommandFailure(
             description: "No leader of shard \(shard) answers, so the size of its tablets is unknown. "

@@ -13,7 +13,7 @@ struct ShardCommand: AsyncParsableCommand {
     abstract: "List, add, configure, drain, verify and remove shards.",
     subcommands: [
       ShardList.self, ShardShow.self, ShardAdd.self, ShardDrain.self, ShardUndrain.self, ShardRemove.self,
-      ShardSet.self, ShardSetClass.self, ShardTransfer.self, ShardVerify.self,
+      ShardSet.self, ShardSetClass.self, ShardSetDefault.self, ShardTransfer.self, ShardVerify.self,
     ])
 }
 

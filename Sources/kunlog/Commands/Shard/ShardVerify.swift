@@ -64,13 +64,24 @@ struct ShardVerify: AsyncParsableCommand {
     }
   }
 
+  /// Refuses a MySQL shard that is named, and says so if it leaves one out.
+  private func verifiedShards(_ image: Image) throws -> [ShardID] {
+    let ids = shards.isEmpty ? image.shards.keys.sorted() : try shards.map(image.requireShard)
+    for id in ids where !image.capabilities(of: id).hasRaftGroup {
+      let text = "it is a MySQL shard. Compare its servers with MySQL's CHECKSUM TABLE."
+      guard shards.isEmpty else { throw CommandFailure(description: "Cannot verify shard \(id): \(text)") }
+      StandardStream.error.write("warning: shard \(id) is not verified: \(text)\n")
+    }
+    return ids.filter { image.capabilities(of: $0).hasRaftGroup }
+  }
+
   @LoopActor
   func run() async throws {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     try await client.catchUp()
     let (image, tls) = (client.image, try cluster.tls())
-    let ids = shards.isEmpty ? image.shards.keys.sorted() : try shards.map(image.requireShard)
+    let ids = try verifiedShards(image)
     let channels = NodeChannels(tls: tls)
     defer { channels.close() }
     let total = ids.reduce(0) { sum, id in sum + image.tablets.values.count { $0.isHeld(by: id) } }

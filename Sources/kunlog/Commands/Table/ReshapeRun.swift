@@ -47,6 +47,11 @@ final class ReshapeRun {
           .flatMap({ client.image.tables[$0.tableID] })
       else { throw CommandFailure(description: "\(name) is partitioned: name one of its partitions.") }
       self.table = table
+      if let shard = client.image.tablet(of: table.id)?.shardID, !client.image.capabilities(of: shard).holdsPieces {
+        throw CommandFailure(
+          description: "\(name) is on MySQL shard \(shard), which cannot hold pieces, so it cannot be split or merged. "
+            + "Use partitions, or move it to an SQLite shard first: kunlog table move.")
+      }
       if !isDryRun { try await client.endAutomaticMigrations(of: [table.id]) }
       usages = try ShardUsages(client, options.cluster)
     } catch {

@@ -45,6 +45,12 @@ struct TableRecover: AsyncParsableCommand {
     var isAside = false
     for tablet in details.tablets.compactMap({ image.tablets[TabletID(rawValue: $0.id)] }) {
       for shard in tablet.holders {
+        guard image.capabilities(of: shard).hasRaftGroup else {
+          throw CommandFailure(
+            description:
+              "Cannot recover \(image.tableName(of: tablet.id) ?? table): it is on MySQL shard \(shard), and "
+              + "this command repairs only the files of SQLite shards.")
+        }
         let verifier = ShardVerifier(shard, client: client, tls: tls) { channels[$0] }
         if try await recover(tablet, on: shard, verifier, image) { isAside = true }
       }
