@@ -194,11 +194,16 @@ struct ModifyPlanner {
   private var givesKey: Bool {
     guard let key = analyzer.planner.image.rowKey(of: table.id) else { return false }
     var given: Set<Int> = []
+    func isFixed(_ value: TypedExpression) -> Bool {
+      guard value.relations.isEmpty else { return false }
+      return !value.isVolatile
+        || !UnrepeatableCalls.occur(in: value, routines: UnrepeatableCalls(image: analyzer.planner.image))
+    }
     for case .call(let call) in condition?.conjuncts ?? [] where call.signature.name == "=" && call.arguments.count == 2
     {
       let (left, right) = (call.arguments[0], call.arguments[1])
-      if case .column(target, let index, _) = left, right.relations.isEmpty { given.insert(index) }
-      if case .column(target, let index, _) = right, left.relations.isEmpty { given.insert(index) }
+      if case .column(target, let index, _) = left, isFixed(right) { given.insert(index) }
+      if case .column(target, let index, _) = right, isFixed(left) { given.insert(index) }
     }
     return key.parts.allSatisfy { given.contains($0.column - 1) }
   }

@@ -50,7 +50,7 @@ extension SQLWriter {
       return
         "\(name)(\(SQLText(value: .text(signature.name))), \(value.type.stored.oid), \(left), \(array.type.stored.oid), \(try expression(array)))"
     }
-    if signature.name == (isAll ? "<>" : "="), isNative(signature) {
+    if signature.name == (isAll ? "<>" : "="), isNative(signature), !isUnrepeatable(array) {
       return try membership(key(left, value.type), in: array, isNegated: isAll)
     }
     try checkQuantified([value])

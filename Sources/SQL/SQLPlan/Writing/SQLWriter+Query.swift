@@ -60,6 +60,7 @@ extension SQLWriter {
       let (select, query) = shared.rewrite(select, query, relation: rangeTable.add(perRow: shared.values))
       return try self.select(select, query)
     }
+    if let select = testingJoinedRows(select) { return try self.select(select, query.with(select)) }
     notePadding(of: select)
     if let text = try selectWithLateTargets(select, query) { return text }
     if let text = try aggregationByOrder(select, query) { return text }

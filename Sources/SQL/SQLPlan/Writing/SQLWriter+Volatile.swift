@@ -13,8 +13,8 @@ extension SQLWriter {
     default: break
     }
     var text = try operation(expression)
-    // The plus keeps SQLite from searching by the value, for which it would make one more call.
-    if unrepeatableCalls?.areCompared(by: expression) == true { text = "(+(\(text)))" }
+    // SQLite would compute the value once and search by it. With the plus, neither an index nor a virtual table gets the term.
+    if isInVolatileExpression, expression.isComparison, isUnrepeatable(expression) { text = "(+(\(text)))" }
     if !replayedSites.isEmpty, case .call(let call) = expression,
       let number = replayedSites[ObjectIdentifier(call.site)]
     {
@@ -25,13 +25,45 @@ extension SQLWriter {
   }
 
   private mutating func wholeExpression(_ expression: TypedExpression) throws(SQLError) -> SQLText {
-    let sites = inlinesConstants ? [] : expression.repeatedSites
+    let wasVolatile = exchange(&isInVolatileExpression, with: !inlinesConstants && expression.isVolatile)
+    let sites = isInVolatileExpression ? expression.repeatedSites : []
     let first = keptCount
     keptCount += sites.count
     keptPlaces = Dictionary(uniqueKeysWithValues: zip(sites, first...))
-    defer { keptPlaces = nil }
+    defer { (keptPlaces, isInVolatileExpression) = (nil, wasVolatile) }
     let text = try plainExpression(expression)
     return sites.isEmpty ? text : "(CASE WHEN pg_forget(\(first), \(sites.count)) THEN \(text) END)"
+  }
+
+  func isUnrepeatable(_ value: TypedExpression) -> Bool {
+    UnrepeatableCalls.occur(in: value, routines: unrepeatableCalls)
+  }
+
+  /// SQLite would test `random() < 0.1` once for each row of a join's first table. So such conditions become a last entry of FROM,
+  /// which is computed for each joined row. nil if the SELECT has none.
+  mutating func testingJoinedRows(_ given: Select) -> Select? {
+    guard place == .storage || unrepeatableCalls != nil, case let own = given.from.flatMap(\.relations), own.count > 1
+    else { return nil }
+    var (select, tests) = (given, [TypedExpression]())
+    func rest(of condition: TypedExpression?) -> TypedExpression? {
+      guard let condition, isUnrepeatable(condition) else { return condition }
+      let late = condition.conjuncts.filter {
+        isUnrepeatable($0) && !$0.hasSubquery && $0.relations.isDisjoint(with: own)
+      }
+      tests += late
+      return .all(condition.conjuncts.filter { !late.contains($0) })
+    }
+    if select.from.count == 1, case .join(.inner, let left, let right, let condition) = select.from[0] {
+      select.from = [.join(.inner, left, right, condition: rest(of: condition))]
+    }
+    let others = rest(of: select.condition)
+    guard let test = TypedExpression.all(tests) else { return nil }
+    let relation = rangeTable.add(perRow: [test])
+    select.from.append(select.from.removeLast().followed(by: relation))
+    // Without IS TRUE, SQLite would make an inner join of it, which may come first.
+    let passes = TypedExpression.booleanTest(.column(relation: relation, index: 0, .bool), .isTrue)
+    select.condition = .all((others?.conjuncts ?? []) + [passes])
+    return select
   }
 
   /// A query in FROM. SQLite must not merge a volatile one with the outer query, which would repeat its expressions.
@@ -54,5 +86,16 @@ extension SQLWriter {
       }
     }
     return "MATERIALIZED (\(try self.query(table.query)))"
+  }
+}
+
+extension TypedExpression {
+  /// Whether its SQL may be a term that SQLite can search by.
+  fileprivate var isComparison: Bool {
+    switch self {
+    case .call(let call): call.type == .bool && call.arguments.count > 1
+    case .inList, .distinct: true
+    default: false
+    }
   }
 }

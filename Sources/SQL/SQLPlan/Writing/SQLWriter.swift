@@ -50,7 +50,8 @@ struct SQLWriter {
   private(set) var isReturning = false
   /// Inside an expression whose weight is known; see `expression`.
   var isNested = false
-  /// Set for a volatile query on the compute node.
+  var isInVolatileExpression = false
+  /// Set for a volatile query on the compute node, where routines run.
   var unrepeatableCalls: UnrepeatableCalls?
   /// The places of the volatile values that the current expression repeats; nil outside of expressions.
   var keptPlaces: [ObjectIdentifier: Int]?

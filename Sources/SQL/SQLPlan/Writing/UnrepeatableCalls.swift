@@ -1,23 +1,32 @@
 import Metadata
 import SQLTypes
 
-/// Finds calls that give another value each time, or have effects. VOLATILE is the default, so routines are judged by their words.
+/// Finds calls that give another value each time, or have effects. No index may be searched by such a value.
+///
+/// VOLATILE is the default, so routines are judged by their words.
 final class UnrepeatableCalls {
-  private static let functions: Set = ["nextval", "setval", "random"]
+  private static let functions: Set = [
+    "nextval", "setval", "random", "rand", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4",
+    "gen_random_bytes", "gen_salt",
+  ]
   private static let words = functions.union(["set_config", "insert", "update", "delete", "merge", "execute"])
+  /// For MySQL's functions with effects, see `ScanCondition`.
+  private static let mysqlWords: Set = ["rand", "uuid", "sysdate", "random_bytes"]
 
   private let image: Image
 
   init(image: Image) { self.image = image }
 
-  /// Whether it is an equality with such a call in an operand.
-  func areCompared(by test: TypedExpression) -> Bool {
-    guard case .call(let comparison) = test, comparison.signature.name == "=" else { return false }
-    return test.contains(intoQueries: false) { part in
+  /// Whether the value has such a call outside of its subqueries.
+  ///
+  /// - Parameter routines: nil where no routine can run.
+  static func occur(in value: TypedExpression, routines: UnrepeatableCalls?) -> Bool {
+    value.contains(intoQueries: false) { part in
       switch part {
       case .nextValue: true
-      case .call(let call):
-        part.isVolatileRoutine ? include(routine: call.signature.name) : Self.functions.contains(call.signature.name)
+      case .call(let call) where call.signature.volatility == .volatile:
+        call.isRoutine
+          ? routines?.include(routine: call.signature.name) == true : functions.contains(call.signature.name)
       default: false
       }
     }
@@ -26,9 +35,9 @@ final class UnrepeatableCalls {
   private func include(routine name: String) -> Bool {
     var (pending, seen) = (image.functions(named: name), Set<ObjectID>())
     while let function = pending.popLast() {
-      // For MySQL's functions, see `ScanCondition`.
-      guard !function.isMySQL, seen.insert(function.id).inserted else { continue }
-      guard Self.words.isDisjoint(with: SQLWords.all(in: function.body)) else { return true }
+      guard seen.insert(function.id).inserted else { continue }
+      let words = function.isMySQL ? Self.mysqlWords : Self.words
+      guard words.isDisjoint(with: SQLWords.all(in: function.body)) else { return true }
       pending += Mentions(function.body, in: image).functions
     }
     return false

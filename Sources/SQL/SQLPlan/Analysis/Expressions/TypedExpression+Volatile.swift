@@ -59,7 +59,7 @@ extension TypedExpression {
       isRepeated = isRepeated || part.repeatsOperands
       for operand in operands { walk(operand, isRepeated: isRepeated) }
     }
-    if isVolatile { walk(self, isRepeated: false) }
+    walk(self, isRepeated: false)
     return repeated
   }
 
