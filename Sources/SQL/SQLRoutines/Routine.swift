@@ -48,10 +48,10 @@ final class Routine {
     ignoresRowCounts = program.words.isDisjoint(with: ["found", "diagnostics"])
     fits = program.variables.map { variable in
       guard case .type(let type)? = variable.declaration else { return nil }
-      return MySQLType(encoded: type).map { program.fit($0, variable.name) }
+      return MySQLType(encoded: type).map { program.fit($0.declared(in: stored?.definition), variable.name) }
     }
     declaredTypes = program.mysql == nil ? [] : fits.map { $0?.type }
-    resultFit = stored?.definition.result.map { program.fit($0, function.name + "()") }
+    resultFit = stored?.definition.result.map { program.fit($0.declared(in: stored?.definition), function.name + "()") }
     plans = Array(repeating: [], count: program.sqlCount)
     timeLiterals = plans.map { _ in nil }
     hasBackslash = !function.isMySQL && function.traits["body"] == nil && function.body.contains("\\")
@@ -187,5 +187,16 @@ extension Program {
     fit.setDateRules(mysql ?? [], level: FeatureLevel.newest)
     if isVariable { fit.dateRules.insert(.firstInstant) }
     return fit
+  }
+}
+
+extension MySQLType {
+  /// As the type of a variable or a result, it accepts only its character set. In programs from before level 28, it accepts all of Unicode.
+  ///
+  /// - Parameter program: nil for a block that is not stored.
+  func declared(in program: MySQLProgram?) -> MySQLType {
+    var type = self
+    if program == nil || program?.databaseCollation != nil { type.enforceCharacterSet() }
+    return type
   }
 }

@@ -15,7 +15,8 @@ extension Call {
     guard routine.program.isExtended, mysql.columns.isEmpty else { return }
     for (slot, variable) in routine.program.variables.enumerated() {
       switch variable.declaration {
-      case .row(let fields)?: declare(slot, fields.map { DeclaredColumn($0, MySQLType(encoded: $1)) })
+      case .row(let fields)?:
+        declare(slot, fields.map { DeclaredColumn($0, MySQLType(encoded: $1)?.declared(in: routine.definition)) })
       case .anchored(let query, _)?:
         if routine.anchors[slot] == nil || routine.generation != interpreter.generation {
           routine.anchors[slot] = try interpreter.planner(scope([], [])).declaredColumns(
