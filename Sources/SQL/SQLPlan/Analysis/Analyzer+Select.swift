@@ -90,9 +90,21 @@ extension Analyzer {
       query.orderBy = GroupingSets.totalsLast(orderBy, keys: groupBy)
     }
     if orderBy.isEmpty { query.orderBy = try implicitOrder(of: select, statement, scope) }
+    if mysql != nil { adjustDigits(of: &query, &select, scope, isRollup: sets.count > 1) }
     CheckedRows(analyzer: self).place(in: &query, &select, sets: &sets, isLimited: statement.limit != nil)
     query = try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
     return try VariableOrder(analyzer: self).sorted(query, written: select, having: writtenHaving)
+  }
+
+  /// Which digits MySQL's results have depends on whether they pass through a table.
+  private func adjustDigits(of query: inout Query, _ select: inout Select, _ scope: Scope, isRollup: Bool) {
+    guard variableUses.assigns || !shownArguments.isEmpty else { return }
+    if !isRollup, let table = GroupTable(of: query, self) {
+      query = table.rounded
+    } else if scope.parent?.parent?.parent == nil {
+      query = typing.showingAssignedDigits(query)
+    }
+    if case .select(let adjusted) = query.body { select = adjusted }
   }
 
   /// The order that MySQL's MATCH or GROUP BY gives to a query without ORDER BY.
@@ -180,7 +192,8 @@ extension Analyzer {
         output.tableOID = column.tableOID
         output.columnNumber = column.columnNumber
       } else {
-        value = try expressions.analyze(target.expression, scope)
+        let analyzed = try expressions.analyze(target.expression, scope)
+        value = clause == .returning ? analyzed.withAssignedDigits ?? analyzed : analyzed
         if target.alias == nil { noteName { $0.unnamedTargets.append(target) } }
       }
       output.type = value.type

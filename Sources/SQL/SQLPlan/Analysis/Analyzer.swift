@@ -33,6 +33,8 @@ final class Analyzer: AnalyzerPart {
   /// The types of the user variables that the statement has assigned so far, by their names as literals.
   var variableTypes: [TypedExpression: SQLType] = [:]
   var variableUses = VariableUses()
+  /// The arguments of MySQL's SUM, MIN and MAX that have hidden digits, by their unrounded forms: see `GroupTable`.
+  var shownArguments: [TypedExpression: TypedExpression] = [:]
   /// Set for an expression that the interpreter computes without a query.
   var isProgramExpression = false
   var checks = ExpressionConditions.State()

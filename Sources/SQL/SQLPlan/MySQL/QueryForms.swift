@@ -159,8 +159,8 @@ extension TypedExpression {
 
   /// For `@v := value` in the select list: the value. A sort by it must not assign the variable ahead of the other columns.
   func assignedValue(in targets: [TypedExpression]) -> TypedExpression? {
-    guard case .call(let call) = self, call.signature.name == "_assign", !call.isRoutine, targets.contains(self),
-      !call.arguments[2].isVolatile
+    guard case .call(let call) = withAssignedDigits ?? self, call.signature.name == "_assign", !call.isRoutine,
+      targets.contains(self), !call.arguments[2].isVolatile
     else { return nil }
     return call.arguments[2]
   }

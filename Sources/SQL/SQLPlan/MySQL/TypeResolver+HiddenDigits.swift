@@ -53,6 +53,7 @@ extension TypeResolver {
         zip(branches, full).map { .init(condition: $0.condition, result: $1) }, otherwise: full.last, .numeric)
     case .aggregate(var call) where ["min", "max"].contains(call.signature.name):
       guard let full = withHiddenDigits(call.arguments) else { return nil }
+      analyzer.shownArguments[full[0]] = call.arguments[0]
       (call.arguments, call.type) = (full, .numeric)
       return .aggregate(call)
     case .subquery(var subquery):
@@ -84,6 +85,47 @@ extension TypeResolver {
       ?? value.mapChildren { roundingKeys(keys, in: $0) }
   }
 
+  // MARK: Assignments to variables
+
+  /// `@n := value` has the scale of the value, although the variable gets all digits.
+  func scaled(_ assignment: TypedExpression, like value: TypedExpression) -> TypedExpression {
+    if value.kind == .double { return declaring(assignment, as: .double(scales: [scale(of: value)])) }
+    guard value.kind == .decimal, value.type != assignment.type, value.type.numericPrecision != nil else {
+      return assignment
+    }
+    return shown(assignment, as: value.type)
+  }
+
+  /// The present value of a variable that began the statement as an integer, as in `@sum := @sum + price`. Only what needs an integer
+  /// rounds it. nil for other values.
+  func reread(_ value: TypedExpression, as type: SQLType) -> TypedExpression? {
+    guard case .call(var call) = value, call.type == .int8, call.signature.name == "_variable", !call.isRoutine else {
+      return nil
+    }
+    call.arguments[2...3] = type.literals[...]
+    call.type = type
+    return .call(call)
+  }
+
+  /// Such a variable as an operand of decimal arithmetic; other values stay as they are.
+  func withPresentDigits(_ value: TypedExpression) -> TypedExpression {
+    reread(value, as: .numeric).map { shown($0, as: .decimal([0])) } ?? value
+  }
+
+  /// A statement's own SELECT, whose results `@n := value` show all digits unless its rows pass through a table.
+  func showingAssignedDigits(_ query: Query) -> Query {
+    let keys = query.orderBy.map(\.expression)
+    guard case .select(var select) = query.body, select.distinct == .no, !select.hasWindows,
+      !keys.contains(where: \.usesVariable), Set(keys.flatMap(\.relations)).count <= 1
+    else { return query }
+    var query = query
+    for (index, target) in select.targets.enumerated() where !select.groupBy.contains(target) {
+      guard let full = target.withAssignedDigits else { continue }
+      (select.targets[index], query.columns[index].type) = (full, full.type)
+    }
+    return query.with(select)
+  }
+
   // MARK: Views and subqueries
 
   /// The query with the unrounded form of these columns as further columns, which names do not find.
@@ -91,7 +133,8 @@ extension TypeResolver {
     guard var select = query.mergedSelect else { return (query, nil) }
     var (query, last) = (query, Int?.none)
     for index in indexes {
-      guard let full = withHiddenDigits(select.targets[index]) else { continue }
+      // MariaDB merges no query that assigns variables.
+      guard let full = withHiddenDigits(select.targets[index]), !query.assignsInRows else { continue }
       last = select.targets.firstIndex { $0 == full && $0.volatileSites == full.volatileSites } ?? select.targets.count
       guard last == select.targets.count else { continue }
       select.targets.append(full)
@@ -146,6 +189,22 @@ extension TypeResolver {
     case "<>": return .or([try test("<"), try test(">")])
     default: return try test(symbol)
     }
+  }
+}
+
+extension TypedExpression {
+  /// `@n := value` with all digits of a decimal, which results and strings get; nil for other expressions.
+  var withAssignedDigits: TypedExpression? {
+    guard case .subquery(var subquery) = self else {
+      return operands(of: "_shown").flatMap { $0[1].operands(of: "_assign") == nil ? nil : $0[1] }
+    }
+    // MariaDB replaces `(SELECT value)` by the value.
+    guard subquery.kind == .scalar, case .select(var select) = subquery.query.body, select.from.isEmpty,
+      let full = select.targets[0].withAssignedDigits
+    else { return nil }
+    (select.targets[0], subquery.query.columns[0].type) = (full, full.type)
+    subquery.query.body = .select(select)
+    return .subquery(subquery)
   }
 }
 

@@ -242,8 +242,8 @@ extension TypeResolver {
       let order = try value.kind == .text && mixed.isRevised ? mysqlCollation([a[1]])?.with(width: width) : nil
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base.with(collation: order) }
       let type = value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type
-      return sessionCall(
-        name, [a[0], value] + type.literals + [.integer(Int(order?.oid ?? 0)), .integer(Int(width))], value.type)
+      let arguments = [a[0], value] + type.literals + [.integer(Int(order?.oid ?? 0)), .integer(Int(width))]
+      return scaled(sessionCall(name, arguments, value.type), like: a[1])
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type =

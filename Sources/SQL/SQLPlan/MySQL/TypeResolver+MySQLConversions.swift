@@ -36,6 +36,13 @@ extension TypeResolver {
     if kind == .text || kind == .bytes, let text = try isBit(value) ? bitBytes(value) : formatted(value) {
       return try converted(text, to: target)
     }
+    if kind == .text || kind == .double, let present = reread(value, as: kind == .text ? .text : .float8) {
+      return try converted(present, to: target)
+    }
+    if kind == .decimal, target.numericPrecision != nil, let present = reread(value, as: .numeric) {
+      return shown(present, as: target)
+    }
+    if kind == .text || kind == .bytes, let full = value.withAssignedDigits { return try converted(full, to: target) }
     if kind.isNumber, let full = withHiddenDigits(value) {
       return try kind == .decimal ? shown(full, as: target) : converted(full, to: target)
     }

@@ -44,7 +44,9 @@ extension TypeResolver {
     let type: SQLType =
       operands.contains { $0.kind == .double }
       ? .float8 : symbol == "/" || operands.contains { $0.kind == .decimal } ? .numeric : .int8
-    let full = withHiddenDigits(operands)
+    let isWhole =
+      symbol != "/" && operands.allSatisfy { $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }
+    let full = withHiddenDigits(type == .numeric && !isWhole ? operands.map(withPresentDigits) : operands)
     var pair = try (full ?? operands).map { value throws(SQLError) in try converted(value, to: type) }
     if symbol == "/" || symbol == "%" {
       let checked = ExpressionConditions(analyzer: analyzer).divisor(pair[1], isEager: type != .numeric)
@@ -60,9 +62,7 @@ extension TypeResolver {
     default: result = try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
     }
     if type == .float8 { return declaring(result, as: doubleType(from: operands, adding: extra)) }
-    if symbol != "/", operands.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }) {
-      return try integerResult(result, of: symbol, operands)
-    }
+    if isWhole { return try integerResult(result, of: symbol, operands) }
     let scaled = SQLType.decimal(operands.prefix(symbol == "/" ? 1 : 2).map(\.scale)) {
       symbol == "/" ? $0[0] + extra : symbol == "*" ? $0[0] + $0[1] : max($0[0], $0[1])
     }
