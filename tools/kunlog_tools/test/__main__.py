@@ -28,7 +28,7 @@ Checks = dict[str, list[str]]
 LOGS = ROOT / ".build/test-output"
 LINT = {"lint": ["tools/lint"], "lint.prove": ["tools/lint", "--prove"]}
 # These need only the program, so they run while the tests are compiled.
-EARLY = {"check-audit", "check-lives", "check-lives-mysql", "check-streams", "reference"}
+EARLY = {"check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-streams", "reference"}
 # These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
 BACKGROUND = [
     {"SQLTests"},
@@ -57,6 +57,9 @@ def scripts(program: str) -> Checks:
         "check-lives-mysql": [*lives, "--mysql"],
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
+        "check-mysql-shards": [
+            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "transfers", "moves", "--seconds", "30",
+            "--rows", "5000"],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "30"],
         "reference": ["tools/reference", program, "--check"],
     }
@@ -110,6 +113,9 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
         long_tests = whole.tests if names & {"long", "ClusterTests"} else []
         long_streams = whole.streams if names & {"long", "check-streams"} else []
         checks |= long_checks(shares.Share(long_tests, long_streams, []), tests, program)
+        if names & {"long", "check-mysql-shards"}:
+            checks["long.mysql-shards"] = [
+                "tools/check-mysql-shards", "--kunlog", program, "commands", "transfers", "moves", "reads"]
     return checks
 
 
