@@ -82,6 +82,8 @@ final class PrimaryElections {
         state: ServerState(rawValue: server.state) ?? .detached, promisedTerm: server.promisedTerm,
         hasHistory: server.hasHistory_p,
         vote: server.isDetached ? Vote(historyTerm: server.historyTerm, transactions: server.transactions) : nil)
+      // A server without history may be one of another shard.
+      if server.hasHistory_p { reports[node.id]?.historyTerm = server.historyTerm }
     }
   }
 

@@ -56,13 +56,14 @@ package struct KeeperPolicy: Sendable {
 
   /// Whether the server could win, if there were an election.
   package var hasHistory: Bool {
-    promise?.canVote == true && promise == duePromise && refusal == nil && server.channel?.applyError?.isLasting != true
+    duePromise.canVote && refusal == nil && server.channel?.applyError?.isLasting != true
   }
 
   /// What the wrapper reports while it takes a step.
   package func state(during step: KeeperStep) -> ServerState {
     if case .rebuilding = promise?.standing, refusal == nil { return .rebuilding }
     if case .wait(let state, _) = step { return state }
+    if case .record = step, server.channel?.isReceiving == true { return .replica }
     return replication.primary == node && promise?.hasVoted == true ? .starting : .detached
   }
 
@@ -192,11 +193,12 @@ package struct KeeperPolicy: Sendable {
     // A commit that waits for acknowledgements would block the clone of the replica that it waits for.
     guard !server.hasWriters, server.committing.count == 0 else { return .change(.fence) }
     guard isPromoted else { return .change(.promote(acknowledgements: acknowledgements)) }
+    guard haveLeasesEnded else { return .wait(.starting) }
     guard hasReplicas else {
       return .wait(
         .starting, problem: "commits need \(acknowledgements) of the replicas; connected: \(server.replicas)")
     }
-    return haveLeasesEnded ? .lead : .wait(.starting)
+    return .lead
   }
 
   // MARK: Following
@@ -204,7 +206,7 @@ package struct KeeperPolicy: Sendable {
   private func follow(_ promise: Promise) -> KeeperStep {
     if let channel = server.channel, promise.canVote, channel.applyError?.isLasting != true {
       guard channel.isApplying else { return .change(.startApplying) }
-      if channel.isReceiving { return .wait(.replica) }
+      if channel.isReceiving { return .wait(channel.isConnecting ? .detached : .replica) }
     }
     // It must acknowledge nothing after the look at the primary on which a rebuild is based.
     if server.channel?.isReceiving == true { return .change(.stopReceiving) }

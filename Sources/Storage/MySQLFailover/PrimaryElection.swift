@@ -12,6 +12,8 @@ package struct PrimaryElection: Sendable {
     package var hasHistory: Bool
     /// For the promised term.
     package var vote: Vote?
+    /// The last term whose first write the server has.
+    package var historyTerm: UInt64 = 0
 
     package init(state: ServerState, promisedTerm: UInt64, hasHistory: Bool, vote: Vote? = nil) {
       (self.state, self.promisedTerm, self.hasHistory, self.vote) = (state, promisedTerm, hasHistory, vote)
@@ -43,9 +45,14 @@ package struct PrimaryElection: Sendable {
   private var hasServed = false
   /// How long the primary has failed while another could be elected, or how long a quorum has waited.
   private var waitedMilliseconds = 0
-  /// The primaries in a row that did not begin to serve, and the last of them.
+  /// The primaries in a row that did not begin to serve.
   private var failedStarts = 0
-  private var failedStarter: NodeID?
+  /// The last primary, if it answered but could not get its writes acknowledged.
+  private var avoided: NodeID?
+
+  /// How long servers have been ahead of the metadata, and the last term that must not be used again because of that.
+  private var aheadMilliseconds = 0
+  private var usedTerm: UInt64 = 0
 
   package init() {}
 
@@ -54,17 +61,22 @@ package struct PrimaryElection: Sendable {
   package mutating func step(
     _ replication: MySQLReplication, acknowledgements: Int, reports: [NodeID: Report], elapsedMilliseconds: Int
   ) -> Decision? {
+    let elapsed = min(elapsedMilliseconds, Self.longestStepMilliseconds)
     if (term, primary) != (replication.term, replication.primary) {
-      if let primary, !hasServed, waitedMilliseconds >= startPatience {
-        (failedStarts, failedStarter) = (failedStarts + 1, primary)
-      } else if primary != nil {
-        failedStarter = nil
-      }
+      if primary != nil, !hasServed, avoided != nil { failedStarts += 1 }
       (term, primary, hasServed, waitedMilliseconds) = (replication.term, replication.primary, false, 0)
     } else {
-      waitedMilliseconds += min(elapsedMilliseconds, Self.longestStepMilliseconds)
+      waitedMilliseconds += elapsed
     }
     let reports = reports.filter { replication.servers[$0.key] != nil }
+    // Metadata that was restored from a backup may lack terms, or a term's primary.
+    let ahead = reports.values.filter { $0.promisedTerm > term || $0.historyTerm > term - (primary == nil ? 1 : 0) }
+    aheadMilliseconds = ahead.isEmpty ? 0 : aheadMilliseconds + elapsed
+    if aheadMilliseconds >= Self.patienceMilliseconds {
+      usedTerm = ahead.reduce(usedTerm) { max($0, $1.promisedTerm, $1.historyTerm) }
+    }
+    guard term > usedTerm else { return .begin(term: term + 1, reason: "the servers have reached term \(usedTerm)") }
+    guard ahead.isEmpty else { return nil }
     guard let primary else { return choose(replication, reports) }
     return watch(primary, replication, acknowledgements, reports)
   }
@@ -75,15 +87,22 @@ package struct PrimaryElection: Sendable {
     _ primary: NodeID, _ replication: MySQLReplication, _ acknowledgements: Int, _ reports: [NodeID: Report]
   ) -> Decision? {
     let report = reports[primary]
+    let detached = reports.count { $0.key != primary && $0.value.state == .detached }
+    let isCutOff = replication.servers.count - 1 - detached < acknowledgements
+    avoided = nil
     if report?.state == .primary, report?.promisedTerm == term {
-      (hasServed, waitedMilliseconds, failedStarts, failedStarter) = (true, 0, 0, nil)
-      return nil
+      (hasServed, failedStarts) = (true, 0)
+      guard isCutOff else {
+        waitedMilliseconds = 0
+        return nil
+      }
     }
     // A primary that waits for missing or unfinished replicas does no worse than another would.
     let isStarting = report?.state == .starting
     let voters = reports.values.count(where: \.canVote)
     let candidates = reports.values.count(where: \.canWin)
-    let helpers = isStarting ? candidates : reports.values.count { $0.state != .unreachable }
+    let isAlive = isStarting || report?.state == .primary
+    let helpers = isAlive ? candidates : reports.values.count { $0.state != .unreachable }
     guard voters >= replication.quorum, candidates > 0, helpers > acknowledgements else {
       waitedMilliseconds = 0
       return nil
@@ -91,10 +110,12 @@ package struct PrimaryElection: Sendable {
     guard waitedMilliseconds >= (isStarting && !hasServed ? startPatience : Self.patienceMilliseconds) else {
       return nil
     }
+    if isAlive, isCutOff || !hasServed { avoided = primary }
     let reason =
       switch report?.state {
       case nil: "node \(primary), the primary, does not answer"
       case .unreachable: "the MySQL server of node \(primary), the primary, does not answer"
+      case _ where isAlive && isCutOff: "the replicas cannot follow node \(primary), the primary"
       default: "node \(primary), the primary, does not serve"
       }
     return .begin(term: term + 1, reason: reason)
@@ -111,7 +132,7 @@ package struct PrimaryElection: Sendable {
     let patience = awaitsSuccessor ? Self.successorMilliseconds : Self.stragglerMilliseconds
     guard awaited.isEmpty || waitedMilliseconds >= patience else { return nil }
     // A primary that is cut off from its replicas would win each time, with the write that nobody has received.
-    let others = votes.filter { $0.key != failedStarter || $0.key == replication.successor }
+    let others = votes.filter { $0.key != avoided || $0.key == replication.successor }
     return .choose(term: term, Self.winner(of: others, replication, reports) ?? winner)
   }
 

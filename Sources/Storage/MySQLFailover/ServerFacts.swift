@@ -29,6 +29,7 @@ package struct ServerFacts: Sendable, Equatable {
     package var source: MySQLReplication.Server
     /// It is connected or connecting.
     package var isReceiving = false
+    package var isConnecting = false
     package var isApplying = false
     /// The complete transactions of the relay log.
     package var received = GTIDSet()

@@ -43,6 +43,9 @@ package enum ServerCheck {
         "the password has more than \(ServerRequirements.passwordLimitBytes) bytes, "
           + "which MySQL's replication does not allow; choose a shorter one")
     }
+    for address in addresses where addresses.count > 1 && address.host.contains(":") {
+      problems.append("\(address.text): MySQL cannot clone from an IPv6 address; give the host's name instead")
+    }
     if let local = addresses.first(where: \.isLoopback), let far = addresses.first(where: { !$0.isLoopback }) {
       problems.append("\(local.text): the server at \(far.text) may not reach it there; name its host's own address")
     }

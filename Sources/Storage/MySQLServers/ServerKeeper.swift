@@ -122,6 +122,10 @@ package final class ServerKeeper {
       answered = Self.now
     } catch let unfit as ServerLink.Unfit {
       answered = Self.now
+      if let server = unfit.server, server == promise?.server {
+        // With such settings its acknowledgements may be worthless. The next look repeats a try that fails.
+        try? await worker.run { [link] in try link.apply(.stopReceiving) }
+      }
       return await standAside(unfit.description, pause: 1000)
     } catch {
       var why = "\(error)"

@@ -61,7 +61,11 @@ final class ServerLink: @unchecked Sendable {
       let current = try known ?? (value: ServerSetup(session), read: Loop.now)
       let faults = known == nil ? current.value.faults : []
       setup = faults.isEmpty ? current : nil
-      guard faults.isEmpty else { throw Unfit(description: faults.joined(separator: ". Also, ")) }
+      guard faults.isEmpty else {
+        throw Unfit(
+          description: faults.joined(separator: ". Also, "),
+          server: current.value.variables["server_uuid"].flatMap(ServerUUID.init))
+      }
       var facts = try session.facts()
       if facts.channel?.isApplying != false { startError = nil }
       if let startError { facts.channel?.applyError = startError }
@@ -70,7 +74,10 @@ final class ServerLink: @unchecked Sendable {
   }
 
   /// The server answers, but an operator must mend it before it may take part.
-  struct Unfit: Error, CustomStringConvertible { let description: String }
+  struct Unfit: Error, CustomStringConvertible {
+    let description: String
+    let server: ServerUUID?
+  }
 
   func inspect(_ server: MySQLReplication.Server, termsFrom term: UInt64?) -> KeeperPolicy.Source {
     var other = address

@@ -46,7 +46,7 @@ extension ServerSession {
   /// A password that is given here is kept only in the server's memory.
   func startReceiving() throws(MySQLFailure) {
     try run(
-      "SET GLOBAL rpl_semi_sync_replica_enabled = ON, GLOBAL replica_net_timeout = 10",
+      "SET GLOBAL rpl_semi_sync_replica_enabled = ON, GLOBAL replica_net_timeout = 6",
       "START REPLICA IO_THREAD USER = \(Self.literal(address.user)) PASSWORD = \(Self.literal(address.password ?? ""))")
   }
 

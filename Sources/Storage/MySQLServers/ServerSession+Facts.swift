@@ -68,6 +68,7 @@ extension ServerSession {
     var channel = ServerFacts.Channel(
       source: MySQLReplication.Server(host: row["Source_Host"] ?? "", port: Int(row["Source_Port"] ?? "") ?? 0))
     channel.isReceiving = row["Replica_IO_Running"] != "No"
+    channel.isConnecting = row["Replica_IO_Running"] == "Connecting"
     channel.isApplying = row["Replica_SQL_Running"] == "Yes"
     channel.received = try Self.gtids(row["Retrieved_Gtid_Set"] ?? "")
     channel.lagSeconds = UInt64(row["Seconds_Behind_Source"] ?? "") ?? 0

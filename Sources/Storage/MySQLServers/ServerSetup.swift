@@ -28,7 +28,9 @@ package struct ServerSetup: Sendable {
       variables: Dictionary(pairs) { first, _ in first },
       account: ServerSession.literal(String(name[..<at])) + "@"
         + ServerSession.literal(String(name[at...].dropFirst())),
-      grants: try session.column("SHOW GRANTS"))
+      grants: [])
+    guard versionFault == nil else { return }
+    grants = try session.column("SHOW GRANTS")
     guard isReadable else { return }
     filters = try session.column(
       "SELECT filter_name FROM performance_schema.replication_applier_global_filters WHERE filter_rule <> '' UNION "

@@ -89,6 +89,28 @@ struct PrimaryElectionTests {
     #expect(run(shard(successor: 3), [1: vote(4, 9), 2: vote(4, 9), 3: report(.replica)])?.milliseconds == 5000)
   }
 
+  @Test func `a primary that its replicas cannot reach is replaced, although it has the most transactions`() {
+    var election = PrimaryElection()
+    #expect(run(&election, shard(primary: 1), [1: report(.primary), 2: report(.replica), 3: report(.detached)]) == nil)
+    let result = run(&election, shard(primary: 1), [1: report(.primary), 2: report(.detached), 3: report(.detached)])
+    #expect(result?.decision == .begin(term: 6, reason: "the replicas cannot follow node 1, the primary"))
+    let votes = [1 as UInt64: vote(5, 9, in: 6), 2: vote(5, 8, in: 6), 3: vote(5, 8, in: 6)]
+    #expect(run(&election, shard(term: 6), votes)?.decision == .choose(term: 6, node(2)))
+  }
+
+  @Test func `after the metadata has gone back in time, no term gets a second primary`() {
+    var election = PrimaryElection()
+    let reports = [2 as UInt64: vote(4, 9), 3: vote(4, 9)]
+    for term: UInt64 in 3...5 {
+      let decision = run(&election, shard(term: term), reports)?.decision
+      #expect(decision == .begin(term: term + 1, reason: "the servers have reached term 5"))
+    }
+    var written = vote(5, 2)
+    written.historyTerm = 5
+    #expect(
+      run(shard(), [2: written, 3: vote(4, 9)])?.decision == .begin(term: 6, reason: "the servers have reached term 5"))
+  }
+
   @Test func `a primary that never served is passed over, and the next one gets more time`() {
     var election = PrimaryElection()
     let stuck: [UInt64: Report] = [1: report(.starting), 2: report(.starting), 3: report(.detached)]
