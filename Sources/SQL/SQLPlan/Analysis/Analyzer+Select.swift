@@ -99,11 +99,9 @@ extension Analyzer {
   /// Which digits MySQL's results have depends on whether they pass through a table.
   private func adjustDigits(of query: inout Query, _ select: inout Select, _ scope: Scope, isRollup: Bool) {
     guard variableUses.assigns || !shownArguments.isEmpty else { return }
-    if !isRollup, let table = GroupTable(of: query, self) {
-      query = table.rounded
-    } else if scope.parent?.parent?.parent == nil {
-      query = typing.showingAssignedDigits(query)
-    }
+    let table = isRollup ? nil : GroupTable(of: query, self)
+    query = table?.rounded ?? query
+    if scope.parent?.parent?.parent == nil { query = typing.showingAssignedDigits(query, hasGroupTable: table != nil) }
     if case .select(let adjusted) = query.body { select = adjusted }
   }
 

@@ -113,14 +113,16 @@ extension TypeResolver {
   }
 
   /// A statement's own SELECT, whose results `@n := value` show all digits unless its rows pass through a table.
-  func showingAssignedDigits(_ query: Query) -> Query {
+  ///
+  /// - Parameter hasGroupTable: see `GroupTable`. Only what is computed from aggregates comes after that table.
+  func showingAssignedDigits(_ query: Query, hasGroupTable: Bool) -> Query {
     let keys = query.orderBy.map(\.expression)
     guard case .select(var select) = query.body, select.distinct == .no, !select.hasWindows,
-      !keys.contains(where: \.usesVariable), Set(keys.flatMap(\.relations)).count <= 1
+      !keys.contains(where: \.usesVariable), hasGroupTable || Set(keys.flatMap(\.relations)).count <= 1
     else { return query }
     var query = query
     for (index, target) in select.targets.enumerated() where !select.groupBy.contains(target) {
-      guard let full = target.withAssignedDigits else { continue }
+      guard let full = target.withAssignedDigits, !hasGroupTable || full.hasAggregate else { continue }
       (select.targets[index], query.columns[index].type) = (full, full.type)
     }
     return query.with(select)

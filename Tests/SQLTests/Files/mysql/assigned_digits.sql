@@ -30,6 +30,10 @@ SELECT DISTINCT @n := v / 3 AS a FROM part;
 --> [a decimal]
 --> 0.3333
 --> 0.6667
+SELECT @n := avg(v) AS a, @m := v / 3 AS q FROM part GROUP BY g ORDER BY a;
+--> [a decimal | q decimal]
+--> 1.000000000 | 0.3333
+--> 2.000000000 | 0.6667
 SELECT @n := sum(v / 3) AS a FROM part GROUP BY g;
 --> [a decimal]
 --> 0.6666
