@@ -28,6 +28,9 @@ package struct QuickstartGrowth {
     }
   }
 
+  /// For the supervisor itself.
+  package init(supervising directory: ClusterDirectory) { self.directory = directory }
+
   /// Changes the layout under a lock.
   @LoopActor
   private static func change<Result>(

@@ -144,6 +144,10 @@ struct BackupRestore: AsyncParsableCommand {
             "The description must have the shards of the backup: \(shards.map { "[shards.\($0)]" }.joined(separator: ", "))."
         )
       }
+      guard described.shards.values.allSatisfy(\.servers.isEmpty) else {
+        throw CommandFailure(
+          description: "A backup is restored to SQLite shards. Take the key 'mysql' out of the description.")
+      }
       return try described.layout(from: empty)
     }
     var layout = try ClusterDescription(localShards: shards, nodePort: nodePort, postgresPort: postgresPort).layout(

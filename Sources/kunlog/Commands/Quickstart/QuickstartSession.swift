@@ -138,7 +138,7 @@ final class QuickstartSession {
     try await mysql.initialize(with: program)
     for _ in layout.ownMySQLShards.count..<wanted.count {
       if isStopping { throw StopRequest() }
-      try await QuickstartGrowth(directory.path).addOwnMySQLShard(servers: wanted.servers, client.image)
+      try await QuickstartGrowth(supervising: directory).addOwnMySQLShard(servers: wanted.servers, client.image)
     }
     try mysql.removeTemplate()
     layout = try directory.requireLayout()

@@ -48,11 +48,7 @@ struct StorageList: AsyncParsableCommand {
   @LoopActor
   func run() async throws {
     try await ShardReplicas.run(options) { client in
-      let id = try client.image.requireShard(shard)
-      guard client.image.capabilities(of: id).hasRaftGroup else {
-        throw CommandFailure(description: "Shard \(id) is a MySQL shard. To see its servers: kunlog cluster status")
-      }
-      let group = try ShardReplicas(options, client, id)
+      let group = try ShardReplicas(options, client, try client.image.requireShard(shard))
       defer { group.close() }
       let membership = try await group.goals.membership()
       let usages = try ShardUsages(client, options.cluster)
