@@ -166,7 +166,8 @@ package struct ClusterDirectory: Sendable {
     let words = commandLine.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
     // A pid may have been reused by another program, but only ours have the data directory on their command line.
     return words.dropFirst().starts(with: ["machine", "run"])
-      || words.contains { $0 == path || $0.hasPrefix(path + "/") } || name == "supervisor" && hasLockOpen(pid)
+      || words.contains { $0 == path || $0.hasPrefix(path + "/") || $0.hasPrefix("--datadir=\(path)/") }
+      || name == "supervisor" && hasLockOpen(pid)
       ? pid : nil
   }
 

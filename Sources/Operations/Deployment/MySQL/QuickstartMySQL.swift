@@ -63,9 +63,12 @@ package struct QuickstartMySQL {
     throw FileError("run", program)
   }
 
-  /// The server's own command line. The data directory is a word of its own, by which the process is recognized.
+  /// The server's own command line. SET PERSIST finds the data directory only if the option has the form with `=`.
   func arguments(for server: ProcessLayout) -> [String] {
-    ["--defaults-file=\(directory.mysqlSettingsFile(server.name))", "--datadir", directory.dataDirectory(server.name)]
+    [
+      "--defaults-file=\(directory.mysqlSettingsFile(server.name))",
+      "--datadir=\(directory.dataDirectory(server.name))",
+    ]
       + Self.userOption
   }
 
@@ -87,7 +90,7 @@ package struct QuickstartMySQL {
     try FileSystem.write(statements, Array(try accountStatements().utf8))
     defer { try? FileSystem.remove(statements) }
     let log = directory.logFile("mysqld-initialize")
-    let options = ["--initialize-insecure", "--datadir", partial, "--init-file=\(statements)"]
+    let options = ["--initialize-insecure", "--datadir=\(partial)", "--init-file=\(statements)"]
     let exit = try await ChildProcess.spawn(
       executable: program, arguments: ["--no-defaults"] + options + Self.sizes.map { "--\($0)" } + Self.userOption,
       output: .append(log), errors: .append(log)
