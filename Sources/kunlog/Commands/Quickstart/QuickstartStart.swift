@@ -96,7 +96,9 @@ struct QuickstartStart: AsyncParsableCommand {
       password.export()
       try await DetachedSupervisor(directory: directory, command: command).start(
         timeoutSeconds: layout.mysqld == nil ? 60 : 600)
-      print(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: true, logsIn: true))
+      // The supervisor may have added MySQL shards.
+      let grown = try directory.requireLayout()
+      print(QuickstartGreeting.text(layout: grown, directory: directory, isDetached: true, logsIn: true))
     } else {
       try await QuickstartSession(directory: directory, layout: layout, isInTerminal: !supervise && isatty(1) == 1)
         .run(
