@@ -2,6 +2,8 @@
 
   quickstart   tables, joins, triggers and foreign keys over both kinds of shard; kunlog shard add; passwords
   commands     switchovers, fullsync levels, a rolling restart, a stop and a start, a drain
+  placement    which tables go to MySQL shards, and what is refused there
+  backups      backups and restores that leave MySQL shards out
   transfers    transfers between accounts while processes are killed and paused
   moves        a table moves in, between the MySQL shards and out, under writes
   reads        reads by key beside MySQL's own rate; a wrapper's memory during a scan
@@ -19,7 +21,7 @@ from collections.abc import Callable
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 
-from . import commands, moves, quickstart, reads, transfers
+from . import backups, commands, moves, placement, quickstart, reads, transfers
 from .faults import FAULTS
 from .site import Site
 
@@ -38,7 +40,7 @@ def main() -> int:
     parser.add_argument("--keep", action="store_true", help="keeps the cluster's directory, with its logs")
     arguments = parser.parse_args()
     parts: dict[str, Callable[[Site], None]] = {
-        "quickstart": quickstart.check, "commands": commands.check,
+        "quickstart": quickstart.check, "commands": commands.check, "placement": placement.check, "backups": backups.check,
         "transfers": lambda site: transfers.check(site, arguments.seconds, arguments.seed, arguments.fault),
         "moves": lambda site: moves.check(site, arguments.rows),
         "reads": lambda site: reads.check(site, arguments.megabytes)}

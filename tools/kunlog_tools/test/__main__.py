@@ -115,7 +115,7 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
         checks |= long_checks(shares.Share(long_tests, long_streams, []), tests, program)
         if names & {"long", "check-mysql-shards"}:
             checks["long.mysql-shards"] = [
-                "tools/check-mysql-shards", "--kunlog", program, "commands", "transfers", "moves", "reads"]
+                "tools/check-mysql-shards", "--kunlog", program, "commands", "placement", "backups", "transfers", "moves", "reads"]
     return checks
 
 
