@@ -1,6 +1,6 @@
 import Metadata
 
-/// Cuts a restored cluster off from the original's MySQL servers. Their shards stay, without replicas
+/// Cuts a restored or rebuilt cluster off from the original's MySQL servers. Their shards stay, without replicas
 /// (`ShardDefinition.isLeftOut`), so that statements on their tables fail.
 struct LeftOutRestoration {
   private static let mostNames = 20
@@ -19,7 +19,7 @@ struct LeftOutRestoration {
       events += shard.replicas.flatMap { [Event.replicaRemoved(shard.id, $0), .nodeRemoved($0)] }
       if shard.isDraining { events.append(.shard(.drainCancelled(shard.id))) }
       notices.append(
-        "MySQL shard \(shard.id) is not restored, and the copy does not connect to its servers. "
+        "MySQL shard \(shard.id) is not restored, and the cluster does not connect to its servers. "
           + Self.tablesText(of: shard.id, image))
     }
     if let name = image.settings[ShardClass.defaultSettingName], name != ShardClass.hot {

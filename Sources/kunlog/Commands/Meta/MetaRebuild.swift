@@ -67,6 +67,14 @@ struct MetaRebuild: AsyncParsableCommand {
   @Flag(name: .long, help: "Continue even if replication slots or imports end, or a backup's archive gets a gap.")
   var acceptLoss = false
 
+  @Flag(
+    name: .long,
+    help: """
+      Cut the cluster off from all MySQL shards, if one has no primary. Their rows stay in the MySQL servers, but \
+      statements on their tables fail. Needs --accept-loss.
+      """)
+  var withoutMysqlShards = false
+
   func validate() throws {
     guard backup != nil || cluster.data != nil else {
       throw ValidationError("Specify the last backup of the metadata.")
@@ -134,7 +142,8 @@ struct MetaRebuild: AsyncParsableCommand {
       throw CommandFailure(
         description: "\(node.name) still runs at \(node.host):\(node.port). Stop it, and repeat the command.")
     }
-    let (lost, knownIndex, ahead) = try await survey.transactions(image)
+    let (lost, knownIndex, ahead) = try await survey.transactions(
+      image, without: withoutMysqlShards ? image.shards(without: \.hasRaftGroup) : [])
     if let shard = ahead.first, !force {
       throw CommandFailure(
         description:
@@ -143,6 +152,7 @@ struct MetaRebuild: AsyncParsableCommand {
     }
     let chosen = commit.map { ($0, TransactionOutcome.commit) } + abort.map { ($0, .abort) }
     try plan.decide(lost, chosen: Dictionary(chosen) { $1 }, after: knownIndex)
+    if withoutMysqlShards { plan.leaveOutMySQLShards() }
     report(plan, backupIndex: saved?.image.index, copy)
     let losses = plan.losses(await RunningArchive.all(image, tls: survey.tls))
     if !losses.isEmpty { print((["A rebuild has these losses:"] + losses).joined(separator: "\n  ")) }

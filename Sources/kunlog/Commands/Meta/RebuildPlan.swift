@@ -19,6 +19,7 @@ struct RebuildPlan {
   private(set) var events: [Event] = []
   /// What was decided, a line for each transaction.
   private(set) var decided: [(text: String, isCertain: Bool)] = []
+  private var leftOutNotices: [String] = []
 
   /// Takes the newer of the two; nil if there is neither.
   @LoopActor
@@ -51,11 +52,20 @@ struct RebuildPlan {
     }
     let imports = image.streams.sortedImports.filter { !$0.phase.hasEnded }.map { "Import \($0.plan.name) ends." }
     let first = contents.header.historyAfter ?? image.index
-    return slots + imports
+    return leftOutNotices + slots + imports
       + archives.filter { $0.metadataIndex < first || $0.metadataIndex > image.index }.map {
         "The archive of \($0.name) ends at record \($0.metadataIndex), which the new log does not continue. "
           + "No moment between that and the next backup can be restored."
       }
+  }
+
+  /// Call it after `decide`, whose transactions may have created tables.
+  mutating func leaveOutMySQLShards() {
+    var image = contents.image
+    for event in events { image.apply(event, at: index) }
+    let leftOut = LeftOutRestoration(image)
+    events += leftOut.events
+    leftOutNotices = leftOut.notices
   }
 
   /// - Parameter chosen: the outcomes that the operator knows, by the transactions' ids.

@@ -85,10 +85,16 @@ struct ShardSurvey {
   }
 
   /// The transactions that the image does not decide, and what the shards have heard of the log. Every shard must have a leader.
-  func transactions(_ image: Image) async throws -> (lost: [LostDecision], knownIndex: UInt64, ahead: [ShardID]) {
+  ///
+  /// - Parameter leftOut: these are not asked.
+  func transactions(_ image: Image, without leftOut: [ShardID]) async throws -> (
+    lost: [LostDecision], knownIndex: UInt64, ahead: [ShardID]
+  ) {
     var lost = Dictionary(uniqueKeysWithValues: image.transactions.definitions.keys.map { ($0, LostDecision($0)) })
     var (knownIndex, ahead) = (image.index, [ShardID]())
-    let shards = image.shards.values.filter { !$0.replicas.isEmpty }.sorted { $0.id < $1.id }
+    let shards = image.shards.values.filter { !$0.replicas.isEmpty && !leftOut.contains($0.id) }.sorted {
+      $0.id < $1.id
+    }
     for shard in shards {
       let answer = try await outcomes(of: [], shard, image)
       knownIndex = max(knownIndex, answer.knownIndex)
@@ -119,6 +125,10 @@ struct ShardSurvey {
       return try await patiently(at: replicas, until: Loop.now + Self.patienceNanoseconds) {
         try await $0.unary(BackupMethods.readOutcomes, request, timeoutMilliseconds: Self.callMilliseconds)
       }
+    } catch  where !shard.capabilities.hasRaftGroup {
+      throw CommandFailure(
+        description: "MySQL shard \(shard.id) does not answer (\(error)). Without meta nodes, it has a primary only if "
+          + "that has kept running. To give up the MySQL shards and rebuild the rest, add --without-mysql-shards.")
     } catch {
       throw CommandFailure(
         description:
