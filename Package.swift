@@ -254,6 +254,12 @@ let package = Package(
             "Metadata", "MetadataAudit", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", "SQLTypes",
             "TestChance",
           ]),
+        tests(
+          "MySQLTablesTests",
+          [
+            "EventLoop", "Metadata", "MySQLClient", "MySQLTables", "SQLTypes", "SQLite", "TabletSQL", "TestAddresses",
+            "TestChance", "TestMySQL",
+          ]),
         tests("MetadataLogTests", ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "SQLTypes"]),
       ]),
     area(
@@ -672,6 +678,7 @@ let package = Package(
     [
       support(target("TestAddresses", ["EventLoop"], unoptimized)),
       support(target("TestChance", [], unoptimized)),
+      support(target("TestMySQL", ["MySQLClient"], unoptimized)),
       support(
         target(
           "TestCluster",

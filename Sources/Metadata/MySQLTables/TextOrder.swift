@@ -30,8 +30,9 @@ struct TextOrder: Sendable, Equatable {
   private static func twin(of folding: TextCollation) -> String? {
     if folding == .padded { return "utf8mb4_bin" }
     if folding == .latin1 || folding.name == "latin1_general_cs" { return folding.name }
-    // Only the revisions pad texts as MySQL does, and only MariaDB has UCA 14.
-    return folding == folding.former || folding.name.contains("1400") ? nil : folding.former.name
+    // Only the revisions pad texts as MySQL does. Only MariaDB has UCA 14, and takes the Croatian `lJ` for one letter.
+    let name = folding.former.name
+    return folding == folding.former || name.contains("1400") || name.contains("croatian") ? nil : name
   }
 
   /// For a column of an index. It gives up some characters if that makes the order exact.

@@ -32,9 +32,9 @@ EARLY = {"check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards"
 # These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
 BACKGROUND = [
     {"SQLTests"},
-    {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
-     "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
-     "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "joins", "mutants"}]
+    {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTablesTests", "MySQLTests",
+     "PostgresWireTests", "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests",
+     "SimulatorTests", "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "joins", "mutants"}]
 # The usual run has time for one check of each pair. The share chooses it.
 ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
 # These need both cores, so they run when all others have ended.
