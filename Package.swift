@@ -684,15 +684,15 @@ let package = Package(
           "TestCluster",
           [
             "BinaryCoding", "ClusterManager", "ComputeNode", "EventLoop", "Execution", "Metadata", "MetadataClient",
-            "MetadataService", "Passwords", "SQLiteEngine", "SegmentedLog", "ShardClient", "StorageNode",
-            "TestAddresses", logging,
+            "MetadataService", "MySQLClient", "Passwords", "ProtocolStorage", "SQLiteEngine", "SegmentedLog",
+            "ShardClient", "StorageNode",
+            "TestAddresses", "Wrapper", logging,
           ], unoptimized)),
       tests(
         "SQLTests",
         [
-          "BinaryCoding", "CLibPQ", "CMariaDB", "Coordination", "EventLoop", "Metadata", "MetadataClient", "SQLTypes",
-          "TestAddresses",
-          "TestCluster",
+          "BinaryCoding", "CLibPQ", "CMariaDB", "Coordination", "EventLoop", "Metadata", "MetadataClient",
+          "MySQLServers", "SQLTypes", "TestAddresses", "TestCluster", "TestMySQL",
         ],
         exclude: ["Files", "README.md"]),
       target("Coordination", ["Metadata", "SQLTypes"]),

@@ -2,6 +2,7 @@ import EventLoop
 import Foundation
 import TestAddresses
 import TestCluster
+import TestMySQL
 import Testing
 
 /// The folders below Files/, named for the server that has given the answers.
@@ -11,10 +12,14 @@ enum Folder: String, CaseIterable {
   /// SQL that only Kunlog has. These files place their tables themselves.
   case kunlog
 
-  /// Splits take their time, so `pieces` is for the files whose names begin so, unless it is asked for.
+  /// Splits take their time, so `pieces` is for the files whose names begin so, unless it is asked for. `mysqlShard` must be
+  /// asked for.
   func layouts(of name: String) -> [Layout] {
-    let hasPieces = name.hasPrefix("pieces") || ProcessInfo.processInfo.environment["KUNLOG_SQL_LAYOUTS"] == "pieces"
-    return self == .kunlog ? [.spread] : Layout.allCases.filter { $0 != .pieces || hasPieces }
+    let wanted = ProcessInfo.processInfo.environment["KUNLOG_SQL_LAYOUTS"].flatMap(Layout.init)
+    let hasPieces = name.hasPrefix("pieces") || wanted == .pieces
+    if self == .kunlog { return [.spread] }
+    return wanted == .mysqlShard
+      ? [.mysqlShard] : Layout.allCases.filter { $0 != .mysqlShard && ($0 != .pieces || hasPieces) }
   }
 }
 
@@ -84,11 +89,14 @@ struct Case: Sendable, CustomTestStringConvertible {
   func read() throws -> SQLFile { try SQLFile(String(contentsOfFile: path, encoding: .utf8)) }
 
   /// Gives sessions on a new cluster to `body`, which runs on a thread of its own because clients block.
+  ///
+  /// - Parameter server: a blank one for `Layout.mysqlShard`.
   @LoopActor
   func onCluster<Value: Sendable>(
-    isPrepared: Bool, _ body: @escaping @Sendable (Sessions) throws -> Value
+    isPrepared: Bool, server: TestMySQLServer? = nil, _ body: @escaping @Sendable (Sessions) throws -> Value
   ) async throws -> Value {
-    let cluster = try await TestCluster(shards: layout.shards, hasSmallBatches: wrapper?.hasSmallBatches == true)
+    let cluster = try await TestCluster(
+      shards: layout.shards, mysqlServer: server?.address, hasSmallBatches: wrapper?.hasSmallBatches == true)
     let node = cluster.computeNodes[0].configuration
     let address = Address(host: TestAddress.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
     let splitter = layout == .pieces ? try await Splitter(cluster) : nil
@@ -106,6 +114,17 @@ struct Case: Sendable, CustomTestStringConvertible {
     return try result.get()
   }
 
+  /// Describes a wrong answer.
+  func report(_ statement: SQLFile.Statement, expected: Answer, found: [String], _ remark: String) -> String {
+    func indented(_ title: String, _ lines: [String]) -> String {
+      title + lines.joined(separator: "\n" + String(repeating: " ", count: title.count))
+    }
+    return [
+      "\(folder)/\(name).sql:\(statement.line): \(layout.rawValue), \(remark)", indented("  ", statement.lines),
+      indented("  expected: ", expected.lines), indented("  found:    ", found),
+    ].joined(separator: "\n")
+  }
+
   /// Runs the file, and describes each answer that is not the recorded one.
   func failures(of file: SQLFile, isPrepared: Bool) async throws -> [(line: Int, text: String)] {
     try await onCluster(isPrepared: isPrepared) { sessions in
@@ -114,14 +133,8 @@ struct Case: Sendable, CustomTestStringConvertible {
         let difference = statement.difference(in: layout, isPrepared: isPrepared)
         let expected = difference?.answer ?? statement.answer
         func fail(_ found: [String], _ remark: String = "") {
-          let indented = { (title: String, lines: [String]) in
-            title + lines.joined(separator: "\n" + String(repeating: " ", count: title.count))
-          }
-          let parts = [
-            "\(folder)/\(name).sql:\(statement.line): \(layout.rawValue), \(wrapper.map { "in \($0)" } ?? (isPrepared ? "prepared" : "simple"))\(remark)",
-            indented("  ", statement.lines), indented("  expected: ", expected.lines), indented("  found:    ", found),
-          ]
-          failures.append((statement.line, parts.joined(separator: "\n")))
+          let manner = wrapper.map { "in \($0)" } ?? (isPrepared ? "prepared" : "simple")
+          failures.append((statement.line, report(statement, expected: expected, found: found, manner + remark)))
         }
         do throws(ClientFailure) {
           let found = try sessions.run(

@@ -7,8 +7,11 @@ enum Layout: String, CaseIterable {
   case partitions
   /// Each table is split into pieces on both shards (`Splitter`).
   case pieces
+  /// The only shard is a MySQL server (`MySQLShardRun`).
+  case mysqlShard = "mysql-shard"
 
-  var shards: Int { self == .oneShard ? 1 : 2 }
+  /// The number of SQLite shards.
+  var shards: Int { self == .mysqlShard ? 0 : self == .oneShard ? 1 : 2 }
 
   /// The name of the table that a plain CREATE TABLE makes, and the first column of its primary key or else of the table.
   static func createdTable(_ sql: String) -> (name: String, key: String)? {

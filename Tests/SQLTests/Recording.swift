@@ -27,7 +27,9 @@ struct Recording {
   }
 
   private static func ownAnswers(_ file: SQLFile, _ source: Case, isPrepared: Bool) async throws -> [Answer] {
-    try await source.onCluster(isPrepared: isPrepared) { sessions in
+    let server = source.layout == .mysqlShard ? try await MySQLShardRun.newServer() : nil
+    defer { server?.stop() }
+    return try await source.onCluster(isPrepared: isPrepared, server: server) { sessions in
       try file.statements.map { try sessions.run($0) }
     }
   }

@@ -85,6 +85,10 @@ final class ServerTrial {
       try compare(
         "WHERE v IN (\(listed.compactMap(column.searchLiteral).joined(separator: ",")))",
         "WHERE v IN (\(listed.map { _ in "?" }.joined(separator: ",")))", listed)
+      let tuples = (rows.suffix(30) + listed.map { [.integer(0), $0] }).map { ($0[0].integerValue ?? 0, $0[1]) }
+      try compare(
+        "WHERE (id, v) IN (\(tuples.map { "(\($0), \(column.searchLiteral($1) ?? ""))" }.joined(separator: ",")))",
+        "WHERE (id, v) IN (VALUES \(tuples.map { "(\($0.0), ?)" }.joined(separator: ",")))", tuples.map(\.1))
       if column.isOrdered { try compare("ORDER BY v, id", "ORDER BY v, id") }
       let sorted = rows.sorted { column.compare($0[1], $1[1]) < 0 }.map { [$0[0]] }
       expect(try sorted == tablet.query("SELECT id FROM t1 ORDER BY v, id"), "\(label): compare is not SQLite's order")

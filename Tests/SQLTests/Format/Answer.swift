@@ -3,6 +3,8 @@ import BinaryCoding
 /// What a client sees of a statement, as the lines of a file.
 struct Answer {
   var lines: [String] = []
+  /// The last error's whole message. Files have only its beginning.
+  var errorMessage: String?
 
   /// The statement waits for a lock of another session.
   static let waits = Answer(lines: ["waits"])
@@ -21,6 +23,7 @@ struct Answer {
 
   mutating func addError(code: String, message: String) {
     let words = message.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    errorMessage = words
     lines.append("ERROR \(code): \(words.prefix(120))")
   }
 

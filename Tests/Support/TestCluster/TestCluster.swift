@@ -8,11 +8,14 @@ import Logging
 import Metadata
 import MetadataClient
 import MetadataService
+import MySQLClient
 import Passwords
+import ProtocolStorage
 import SQLiteEngine
 import SegmentedLog
 import StorageNode
 import TestAddresses
+import Wrapper
 
 /// A whole cluster in this process: the product's meta node, storage nodes and compute node, on sockets and files.
 /// Each group has one replica, and there is no manager at first. The role abc has the password abc.
@@ -26,6 +29,7 @@ package final class TestCluster {
   package private(set) var failures: [String] = []
   private let meta: MetaNode
   private var manager: ManagerNode?
+  private var wrappers: [Wrapper] = []
   private let endpoints: [MetadataEndpoint]
   private var clients: [MetadataClient] = []
   private let directory: String
@@ -47,7 +51,9 @@ package final class TestCluster {
   }()
 
   /// Returns once the compute node accepts clients.
-  package init(shards: Int = 2, hasSmallBatches: Bool = false) async throws {
+  ///
+  /// - Parameter mysqlServer: a blank server, which becomes a MySQL shard after the SQLite `shards`.
+  package init(shards: Int = 2, mysqlServer: MySQLAddress? = nil, hasSmallBatches: Bool = false) async throws {
     self.hasSmallBatches = hasSmallBatches
     Self.prepareProcess
     let member = MetaNodeConfiguration.Member(
@@ -66,6 +72,7 @@ package final class TestCluster {
     let draft = ClusterDraft(id: Self.id, name: "test", roleName: "abc", roleVerifier: Self.verifier)
     _ = try await client(named: "test").append([.createCluster(draft)])
     for _ in 0..<shards { try await addShard() }
+    if let mysqlServer { try await addShard(on: mysqlServer) }
     try await addComputeNode()
   }
 
@@ -77,25 +84,48 @@ package final class TestCluster {
     return client
   }
 
-  package func addShard() async throws {
-    let shard = ShardID(rawValue: UInt32(storageNodes.count + 1))
+  /// - Parameter server: makes it a MySQL shard.
+  package func addShard(on server: MySQLAddress? = nil) async throws {
+    let shard = ShardID(rawValue: UInt32(storageNodes.count + wrappers.count + 1))
     let (id, port) = (NodeID(rawValue: 10 + UInt64(shard.rawValue)), TestAddress.newPort())
     let configuration = StorageNodeConfiguration(
       clusterID: Self.id, shardID: shard, nodeID: id, members: [.init(id: id, host: TestAddress.host, port: port)],
       dataDirectory: "\(directory)/storage-\(id)", host: TestAddress.host, port: port,
       tune: { $0.segmentBytes = Self.fileBytes })
     let client = client(named: configuration.name)
-    _ = try await client.append([
-      .registerNode(
-        NodeDefinition(id: id, role: .storage, name: configuration.name, host: TestAddress.host, port: port)),
-      .createShard(ShardDraft(id: shard, replicas: [id])),
-    ])
+    _ = try await client.append(
+      [
+        .registerNode(
+          NodeDefinition(id: id, role: .storage, name: configuration.name, host: TestAddress.host, port: port)),
+        .createShard(ShardDraft(id: shard, replicas: [id])),
+      ] + (server.map { [.mysqlShard(.declare(shard, servers: [id: .init(host: $0.host, port: $0.port)]))] } ?? []))
     var engine = SQLiteEngineConfiguration(directory: configuration.engineDirectory)
     engine.reserveBytes = Self.fileBytes
+    if let server {
+      return try await start(
+        Wrapper(configuration, server: server, engine: engine, feed: FollowedMetadata(client)) {}, client)
+    }
     let node = StorageNode(configuration, engine: SQLiteEngine(engine), feed: FollowedMetadata(client))
     node.onFailure = { [weak self] in self?.failures.append($0) }
     storageNodes.append(node)
     try await node.start()
+  }
+
+  /// Holds the first election in the manager's place, and returns once the wrapper serves.
+  private func start(_ wrapper: Wrapper, _ client: MetadataClient) async throws {
+    let node = wrapper.node
+    node.onFailure = { [weak self] in self?.failures.append($0) }
+    wrappers.append(wrapper)
+    try await wrapper.start()
+    var status = Kunlog_Storage_V1_StatusResponse()
+    while !status.mysql.isDetached, failures.isEmpty {
+      try await Task.sleep(for: .milliseconds(20))
+      node.completeStatus?(&status)
+    }
+    _ = try await client.append([
+      .mysqlShard(.choosePrimary(node.configuration.shardID, term: 1, node.configuration.nodeID))
+    ])
+    while !node.isLeader, failures.isEmpty { try await Task.sleep(for: .milliseconds(20)) }
   }
 
   @discardableResult
@@ -129,6 +159,7 @@ package final class TestCluster {
     await manager?.stop()
     for node in computeNodes { await node.stop() }
     for node in storageNodes { await node.stop() }
+    for wrapper in wrappers { await wrapper.stop() }
     for client in clients { client.stop() }
     await meta.stop()
     try? FileSystem.remove(directory)

@@ -3,12 +3,14 @@
   tools/test-sql                          all files, in each layout, simple and prepared, and in each wrapper
   tools/test-sql triggers mysql/types     some files; `mysql` is a whole folder
   tools/test-sql --record triggers        writes PostgreSQL's or MariaDB's answers into the files first
+  tools/test-sql --layout mysql-shard     with the tables on a MySQL shard; counts same answers and refusals
 
 Tests/SQLTests/README.md describes the files.
 """
 
 import argparse
 import contextlib
+import subprocess
 import sys
 import time
 from collections.abc import Iterator
@@ -22,7 +24,7 @@ from kunlog_tools.compat.mysql import scratch_mariadb
 from .builds import TIMEOUT_SECONDS, build_tests, changed_targets, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
-LAYOUTS = ["one-shard", "spread", "partitions", "pieces"]
+LAYOUTS = ["one-shard", "spread", "partitions", "pieces", "mysql-shard"]
 PROTOCOLS = ["simple", "prepared", "wrapped"]
 
 
@@ -60,6 +62,15 @@ def record(program: Path, path: Path) -> None:
         sys.exit(outcome.problems)
 
 
+def run_on_mysql_shard(program: Path, environment: dict[str, str]) -> int:
+    # The tests find the server on the PATH, or where this installs it.
+    subprocess.run([ROOT / "tools/mysql-server"], check=True, stdout=subprocess.DEVNULL)
+    print("running on MySQL shards …", flush=True)
+    outcome = run(swift_tests(program, r"^SQLTests\.MySQLShardTests"), environment, timeout_seconds=3 * TIMEOUT_SECONDS)
+    print(outcome.problems)
+    return 1 if outcome.failed or outcome.skipped else 0
+
+
 def main() -> int:
     parser = argparse.ArgumentParser("tools/test-sql", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME")
@@ -78,6 +89,8 @@ def main() -> int:
     for path in paths if arguments.record else []:
         record(program, path)
     environment = {"KUNLOG_SQL_FILES": " ".join(map(label, paths)), "KUNLOG_SQL_LAYOUTS": arguments.layout}
+    if arguments.layout == "mysql-shard":
+        return run_on_mysql_shard(program, environment)
     environment["KUNLOG_SQL_WRAPPERS"] = "all"
     is_wrapped = arguments.layout in ("", "spread") and (not paths or any(path.parent.name != "kunlog" for path in paths))
     protocols = [arguments.protocol] if arguments.protocol else PROTOCOLS if is_wrapped else PROTOCOLS[:2]
