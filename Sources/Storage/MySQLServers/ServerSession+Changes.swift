@@ -56,8 +56,23 @@ extension ServerSession {
 
   func forgetSource() throws(MySQLFailure) {
     try stopReceiving()
-    // STOP REPLICA would wait a minute for the rest of a transaction that has arrived in part. KILL rolls it back.
-    try kill(column("SELECT processlist_id FROM performance_schema.threads WHERE name = 'thread/sql/replica_sql'"))
+    // STOP REPLICA would wait a minute for the rest of a transaction that has arrived in part. KILL rolls it back, but logs an
+    // error, so an idle applier is spared.
+    let applier =
+      "SELECT processlist_id FROM performance_schema.threads "
+      + "LEFT JOIN performance_schema.replication_applier_status_by_coordinator USING (thread_id) "
+      + "WHERE name = 'thread/sql/replica_sql'"
+    let busy = try column(
+      applier + " AND (processing_transaction <> '' OR @@global.gtid_owned <> '' "
+        + "OR IFNULL(processlist_state, '') NOT LIKE 'Replica has read all relay log%')")
+    try kill(busy)
+    // It waits too if STOP REPLICA comes before it has noticed the KILL.
+    var polls = 0
+    while !busy.isEmpty, try !column(applier).isEmpty {
+      polls += 1
+      guard polls < 100 else { throw .unexpected("an applier that is still rolling back") }
+      try run("DO SLEEP(0.02)")
+    }
     try run("STOP REPLICA", "RESET REPLICA ALL")
   }
 
