@@ -45,8 +45,9 @@ extension ServerSession {
 
   /// A password that is given here is kept only in the server's memory.
   func startReceiving() throws(MySQLFailure) {
+    // An election should come before the timeout: stopping a receiver that reconnects to a paused server takes 2 s.
     try run(
-      "SET GLOBAL rpl_semi_sync_replica_enabled = ON, GLOBAL replica_net_timeout = 6",
+      "SET GLOBAL rpl_semi_sync_replica_enabled = ON, GLOBAL replica_net_timeout = 10",
       "START REPLICA IO_THREAD USER = \(Self.literal(address.user)) PASSWORD = \(Self.literal(address.password ?? ""))")
   }
 
