@@ -116,6 +116,9 @@ package final class MySQLRowStore: RowStore {
   private func description(of tablet: StoredTablet, at place: TablePlace?) throws(RowStoreFailure)
     -> StoredTable.Description
   {
+    var tablet = tablet
+    // The rows are converted by now. With a transaction's provisional index, a conversion would seem due at every later change.
+    tablet.definition.table.conversions = []
     do throws(SQLError) {
       return .init(
         tablet: tablet, shape: try TableShape(tablet.definition), place: place, definedAt: tablet.appliedIndex)

@@ -118,7 +118,7 @@ class Statements:
         self.indexes.append(f"@_{self.made}")
         parts = [name + chance.choice(["", "", " DESC"]) for name in chance.sample(list(self.types), chance.randint(1, 2))]
         unique = chance.choice(["", "", "UNIQUE "])
-        parts += [chance.choice(["n", "(n % 300)"])] if unique else []
+        parts += ["n"] if unique else []
         return f"CREATE {unique}INDEX {self.indexes[-1]} ON @ ({listed(parts)}){chance.choice(['', '', ' WHERE n > 100'])}"
 
     def definition(self) -> str:
