@@ -48,8 +48,11 @@ struct CopiedAlteration: Sendable {
 
   /// A connection whose open transaction has the altered table.
   private func altered(_ maker: TabletMaker) throws(EngineFailure) -> (TabletConnection, [TabletPart: String]) {
+    var table = former.definition.table
+    // Old rows need not satisfy a NOT NULL that is just being added.
+    for place in table.columns.indices { table.columns[place].isNotNull = false }
     let content = try maker.content(
-      former.id, former.definition.table, indexes: former.definition.indexes, generation: 0, index: 0)
+      former.id, table, indexes: former.definition.indexes, generation: 0, index: 0)
     do throws(FileError) {
       for suffix in ["-wal", "-shm"] { try FileSystem.remove(path + suffix) }
       try FileSystem.write(path, content)

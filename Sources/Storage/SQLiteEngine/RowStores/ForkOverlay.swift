@@ -26,6 +26,8 @@ final class ForkOverlay {
   private let handle: ForkHandle
   private let texts: (isTouched: String, touch: String, insert: String)
   private let hasChecks: Bool
+  /// The table's definition, while the connection has one without NOT NULL.
+  private var strictDefinition: String?
 
   /// - Parameter schema: the name under which the connection has the fork.
   init(
@@ -49,6 +51,8 @@ final class ForkOverlay {
     isComplete = try !database.query(texts.isTouched, [.blob([])]).isEmpty
   }
 
+  private var name: String { TabletSchema.tableName(tablet) }
+
   /// Of the fork that the connection has now.
   var version: any TableVersion { handle.version! }
 
@@ -66,11 +70,17 @@ final class ForkOverlay {
     try checked { () throws(SQLiteError) in try database.run(texts.touch, [.blob(access.key(of: row))]) > 0 }
   }
 
-  /// Copies a row of the version into the fork, unless the fork hides it. Returns whether it has.
+  /// Copies a row of the version into the fork, unless the fork hides it. Returns whether it has. Call it within `loading`.
   @discardableResult
   func load(_ row: TabletRow) throws(SQLError) -> Bool {
     guard try touch(row) else { return false }
-    try checked { () throws(SQLiteError) in _ = try database.run(texts.insert, row) }
+    try checked { () throws(SQLiteError) in
+      if strictDefinition == nil, zip(columns, row).contains(where: { $0.isNotNull && $1.isNull }) {
+        strictDefinition = try database.query("SELECT sql FROM sqlite_schema WHERE name = '\(name)'")[0][0].textValue
+        try define(as: TabletSchema.withoutNotNull(strictDefinition ?? ""))
+      }
+      try database.run(texts.insert, row)
+    }
     return true
   }
 
@@ -87,26 +97,42 @@ final class ForkOverlay {
     while let row = try cursor.next(), try !load(row) {}
   }
 
-  /// Runs a body that loads rows on a connection which checks constraints. Old rows need not satisfy a new CHECK.
+  /// Runs a body that loads rows into the main fork. Old rows need not satisfy a NOT NULL that is just being added.
+  private func loading(_ body: () throws(SQLError) -> Void) throws(SQLError) {
+    let result = Result(catching: body)
+    if let strict = strictDefinition.take() { try checked { () throws(SQLiteError) in try define(as: strict) } }
+    try result.get()
+  }
+
+  /// Replaces the text of the table's definition (sqlite.org/lang_altertable.html, section 7).
+  private func define(as text: String) throws(SQLiteError) {
+    try database.execute(
+      """
+      PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = \(TabletSchema.literal(.text(text))) WHERE name = '\(name)';
+      PRAGMA writable_schema = RESET
+      """)
+  }
+
+  /// The same as `loading` on a connection which checks constraints. Old rows need not satisfy a new CHECK either.
   func withoutChecks(_ body: () throws(SQLError) -> Void) throws(SQLError) {
-    guard hasChecks else { return try body() }
+    guard hasChecks else { return try loading(body) }
     try checked { () throws(SQLiteError) in try database.execute("PRAGMA ignore_check_constraints=ON") }
     defer { try? database.execute("PRAGMA ignore_check_constraints=OFF") }
-    try body()
+    try loading(body)
   }
 
   /// Call it before a logged change is applied to the fork, which then has the change's old row.
   func prepare(for change: RowChange) throws(SQLError) {
     guard !isComplete else { return }
     let (old, new) = try change.wholeRows()
-    if let old { try load(old) }
+    if let old { try loading { () throws(SQLError) in try load(old) } }
     if let new { try touch(new) }
   }
 
   /// Call it before the fork's table is altered. SQLite must see all rows in order to convert them or to test a unique index.
   func prepare(for definition: TabletRedefinition) throws(SQLError) {
     guard !isComplete, !version.keepsRows(under: definition) else { return }
-    try load(RowSearch())
+    try loading { () throws(SQLError) in try load(RowSearch()) }
     try checked { () throws(SQLiteError) in _ = try database.run(texts.touch, [.blob([])]) }
     isComplete = true
   }
@@ -122,6 +148,7 @@ struct OverlayColumn {
   let name: String
   let type: String
   let collation: String
+  let isNotNull: Bool
 
   /// Whether the value has the storage class of the column's own values.
   func isOfOwnClass(_ value: StoredValue) -> Bool {
@@ -136,14 +163,15 @@ struct OverlayColumn {
   fileprivate static func all(of table: String, in schema: String, _ database: SQLiteDatabase) throws(SQLiteError)
     -> [OverlayColumn]
   {
-    try database.prepare("SELECT name, type FROM pragma_table_info('\(table)', '\(schema)') ORDER BY cid").all().map {
-      let name = $0[0].textValue ?? ""
-      var collation: UnsafePointer<CChar>?
-      sqlite3_table_column_metadata(database.pointer, schema, table, name, nil, &collation, nil, nil, nil)
-      return OverlayColumn(
-        name: TabletSchema.quoted(name), type: $0[1].textValue ?? "",
-        collation: collation.map { String(cString: $0) } ?? "BINARY")
-    }
+    try database.prepare("SELECT name, type, \"notnull\" FROM pragma_table_info('\(table)', '\(schema)') ORDER BY cid")
+      .all().map {
+        let name = $0[0].textValue ?? ""
+        var collation: UnsafePointer<CChar>?
+        sqlite3_table_column_metadata(database.pointer, schema, table, name, nil, &collation, nil, nil, nil)
+        return OverlayColumn(
+          name: TabletSchema.quoted(name), type: $0[1].textValue ?? "",
+          collation: collation.map { String(cString: $0) } ?? "BINARY", isNotNull: $0[2] != .integer(0))
+      }
   }
 }
 
