@@ -65,9 +65,21 @@ extension DefinitionCommands {
       try await alter(table.id, statement.actions, text: text, scope)
     }
     // Tablets do not refuse what contradicts these keys, so nobody may write while the rows are checked.
-    guard statement.actions.contains(where: { needsQuietTable($0, table, text: text) }) else { return try await run() }
+    guard
+      statement.actions.contains(where: { needsQuietTable($0, table, text: text) })
+        || isAlteredAtCommit(table) && !statement.actions.allSatisfy(\.onlyValidates)
+    else { return try await run() }
     try await session.transactionCommands.checkDeferredKeys(of: table)
     try await session.atomically(run)
+  }
+
+  /// Whether one of the table's shards may be unable to hold its altered rows. It can refuse a commit, but not a record.
+  func isAlteredAtCommit(_ table: TableDefinition) -> Bool {
+    let image = session.image
+    return !session.state.isInBlock
+      && image.leaves(of: table.id).flatMap { image.tablets(of: $0.id) }.contains {
+        !image.capabilities(of: $0.shardID).holdsEveryTable
+      }
   }
 
   private func needsQuietTable(_ action: AlterTableAction, _ table: TableDefinition, text: String) -> Bool {

@@ -4,6 +4,7 @@
   commands     switchovers, fullsync levels, a rolling restart, a stop and a start, a drain
   placement    which tables go to MySQL shards, and what is refused there
   backups      backups and restores that leave MySQL shards out
+  twins        random statements give the same answers on both kinds of shard
   transfers    transfers between accounts while processes are killed and paused
   moves        a table moves in, between the MySQL shards and out, under writes
   reads        reads by key beside MySQL's own rate; a wrapper's memory during a scan
@@ -21,7 +22,7 @@ from collections.abc import Callable
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 
-from . import backups, commands, moves, placement, quickstart, reads, transfers
+from . import backups, commands, moves, placement, quickstart, reads, transfers, twins
 from .faults import FAULTS
 from .site import Site
 
@@ -32,7 +33,8 @@ def main() -> int:
     parser.add_argument("names", nargs="*", metavar="PART", help="only these parts")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.add_argument("--seconds", type=float, default=600, help="how long the transfers run (600)")
-    parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="chooses the order of the faults")
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="chooses the faults and the statements")
+    parser.add_argument("--tables", type=int, default=20, help="how many pairs of twins (20)")
     parser.add_argument("--fault", action="append", choices=FAULTS, help="only this fault; may be repeated")
     parser.add_argument("--rows", type=int, default=1_000_000, help="of the table that moves (1000000)")
     parser.add_argument("--megabytes", type=int, default=2048, help="of the table that is scanned (2048)")
@@ -41,6 +43,7 @@ def main() -> int:
     arguments = parser.parse_args()
     parts: dict[str, Callable[[Site], None]] = {
         "quickstart": quickstart.check, "commands": commands.check, "placement": placement.check, "backups": backups.check,
+        "twins": lambda site: twins.check(site, arguments.seed, arguments.tables),
         "transfers": lambda site: transfers.check(site, arguments.seconds, arguments.seed, arguments.fault),
         "moves": lambda site: moves.check(site, arguments.rows),
         "reads": lambda site: reads.check(site, arguments.megabytes)}
