@@ -24,8 +24,7 @@ extension Analyzer {
         columns[index].type = targets[index].type
       }
     }
-    let functions = setReturningRelations
-    setReturningRelations = []
+    let functions = exchange(&setReturningRelations, with: [])
     var condition: TypedExpression?
     if let written = core.condition { condition = try whereCondition(written, over: from, scope) }
     if mysql != nil { scope.outputs = zip(columns, targets).map { Scope.Column(name: $0.name, expression: $1) } }
@@ -90,19 +89,10 @@ extension Analyzer {
       query.orderBy = GroupingSets.totalsLast(orderBy, keys: groupBy)
     }
     if orderBy.isEmpty { query.orderBy = try implicitOrder(of: select, statement, scope) }
-    if mysql != nil { adjustDigits(of: &query, &select, scope, isRollup: sets.count > 1) }
+    VariableDigits(analyzer: self).adjust(&query, &select, scope, isRollup: sets.count > 1)
     CheckedRows(analyzer: self).place(in: &query, &select, sets: &sets, isLimited: statement.limit != nil)
     query = try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
     return try VariableOrder(analyzer: self).sorted(query, written: select, having: writtenHaving)
-  }
-
-  /// Which digits MySQL's results have depends on whether they pass through a table.
-  private func adjustDigits(of query: inout Query, _ select: inout Select, _ scope: Scope, isRollup: Bool) {
-    guard variableUses.assigns || !shownArguments.isEmpty else { return }
-    let table = isRollup ? nil : GroupTable(of: query, self)
-    query = table?.rounded ?? query
-    if scope.parent?.parent?.parent == nil { query = typing.showingAssignedDigits(query, hasGroupTable: table != nil) }
-    if case .select(let adjusted) = query.body { select = adjusted }
   }
 
   /// The order that MySQL's MATCH or GROUP BY gives to a query without ORDER BY.

@@ -243,7 +243,7 @@ extension TypeResolver {
       if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base.with(collation: order) }
       let type = value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type
       let arguments = [a[0], value] + type.literals + [.integer(Int(order?.oid ?? 0)), .integer(Int(width))]
-      return scaled(sessionCall(name, arguments, value.type), like: a[1])
+      return variableDigits.scaled(sessionCall(name, arguments, value.type), like: a[1])
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type =

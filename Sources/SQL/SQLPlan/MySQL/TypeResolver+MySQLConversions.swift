@@ -36,10 +36,11 @@ extension TypeResolver {
     if kind == .text || kind == .bytes, let text = try isBit(value) ? bitBytes(value) : formatted(value) {
       return try converted(text, to: target)
     }
-    if kind == .text || kind == .double, let present = reread(value, as: kind == .text ? .text : .float8) {
+    if kind == .text || kind == .double, let present = variableDigits.reread(value, as: kind == .text ? .text : .float8)
+    {
       return try converted(present, to: target)
     }
-    if kind == .decimal, target.numericPrecision != nil, let present = reread(value, as: .numeric) {
+    if kind == .decimal, target.numericPrecision != nil, let present = variableDigits.reread(value, as: .numeric) {
       return shown(present, as: target)
     }
     if kind == .text || kind == .bytes, let full = value.withAssignedDigits { return try converted(full, to: target) }

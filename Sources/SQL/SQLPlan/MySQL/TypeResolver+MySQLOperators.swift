@@ -46,7 +46,8 @@ extension TypeResolver {
       ? .float8 : symbol == "/" || operands.contains { $0.kind == .decimal } ? .numeric : .int8
     let isWhole =
       symbol != "/" && operands.allSatisfy { $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }
-    let full = withHiddenDigits(type == .numeric && !isWhole ? operands.map(withPresentDigits) : operands)
+    let full = withHiddenDigits(
+      type == .numeric && !isWhole ? operands.map(variableDigits.withPresentDigits) : operands)
     var pair = try (full ?? operands).map { value throws(SQLError) in try converted(value, to: type) }
     if symbol == "/" || symbol == "%" {
       let checked = ExpressionConditions(analyzer: analyzer).divisor(pair[1], isEager: type != .numeric)
