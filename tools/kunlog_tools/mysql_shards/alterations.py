@@ -31,3 +31,19 @@ def check(site: Site) -> None:
         found = (state, site.sql("SELECT * FROM altered ORDER BY id"))
         expect(", ".join(actions), found, (wanted, ROWS) if isinstance(wanted, str) else (None, wanted))
         site.sql("DROP TABLE altered")
+    check_long_row(site)
+
+
+def check_long_row(site: Site) -> None:
+    """With all these indexes, InnoDB could not change the row any more."""
+    names = [f"c{number}" for number in range(8)]
+    site.sql(
+        f"CREATE TABLE altered ({', '.join(f'{name} varchar(760)' for name in names)}) WITH (shard = {MYSQL_SHARDS[0]})",
+        f"INSERT INTO altered SELECT {', '.join(['text'] * len(names))} FROM repeat('😀', 760) text")
+    state = None
+    try:
+        site.sql(*(f"CREATE INDEX ON altered ({name})" for name in names))
+    except SQLFailure as failure:
+        state = failure.state
+    expect("indexes for a long row", (state, site.sql("DELETE FROM altered RETURNING length(c0)")), ("0A000", [(760,)]))
+    site.sql("DROP TABLE altered")

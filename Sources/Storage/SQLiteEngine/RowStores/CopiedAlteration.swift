@@ -29,12 +29,6 @@ struct CopiedAlteration: Sendable {
     if let reason = refusals[.table] { throw .refused(SQLError(.featureNotSupported, reason)) }
     var tablet = tablet
     tablet.definition.indexes.removeAll { refusals[.index($0.id)] != nil }
-    var withFormerIndexes = tablet.definition
-    withFormerIndexes.indexes.removeAll { !$0.isRowKey }
-    if case .alter = work, version.keepsRows(under: withFormerIndexes) {
-      try store.redefine(tablet)
-      return refusals
-    }
     let statement = try converting { () throws(EngineFailure) in
       try connection.prepare("SELECT * FROM \(TabletSchema.tableName(tablet.id))")
     }

@@ -219,7 +219,10 @@ package struct StoredTablets {
       defer { engine.pool.give(connection) }
       try await engine.job(transaction, connection) { [store] () throws(EngineFailure) in
         let check = try connection.overlaying { () throws(SQLError) in try store.rowCheck(for: definition) }
-        guard connection.overlays?.main.isComplete == true else { return }
+        // An index can make a row too large, even if the table is not copied for it.
+        let known = store.tablet(tablet)?.definition.indexes.map(\.id) ?? []
+        let gainsIndex = definition.indexes.contains { !known.contains($0.id) }
+        guard gainsIndex || connection.overlays?.main.isComplete == true else { return }
         let statement = try connection.prepare("SELECT * FROM \(TabletSchema.tableName(tablet))")
         defer { statement.release() }
         while try connection.checked({ () throws(SQLiteError) in try statement.step() }) {
