@@ -74,9 +74,11 @@ struct LogTables {
 
   // MARK: Entries
 
-  /// A statement that writes one row.
-  static func insertion(of entry: CommittedEntry) -> [UInt8] {
-    var sql = Array("INSERT INTO _kunlog.log VALUES (\(entry.index), \(entry.term), ".utf8)
+  static let insertion = RowWriter.Statement(start: "INSERT INTO _kunlog.log VALUES ")
+
+  /// What `insertion` takes.
+  static func row(of entry: CommittedEntry) -> [UInt8] {
+    var sql = Array("(\(entry.index), \(entry.term), ".utf8)
     sql.append(hexadecimal: entry.payload)
     sql.append(sql: ")")
     return sql

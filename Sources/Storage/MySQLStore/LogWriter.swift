@@ -86,7 +86,7 @@ package final class LogWriter: @unchecked Sendable {
     try refusal(after: statement) { (writer) throws(RowStoreFailure) in
       for entry in entries {
         if case .commit(let changesets) = entry.rows { try add(changesets, to: &writer) }
-        try writer.add(LogTables.insertion(of: entry.logged), rows: 1)
+        try writer.add(LogTables.row(of: entry.logged), to: LogTables.insertion)
       }
     }
   }
@@ -98,7 +98,7 @@ package final class LogWriter: @unchecked Sendable {
   {
     var writer = RowWriter(session.connection, connections)
     do throws(RowStoreFailure) {
-      try writer.add(statement.utf8)
+      writer.add(statement)
       try body(&writer)
       try writer.flush()
       return nil
@@ -152,7 +152,7 @@ package final class LogWriter: @unchecked Sendable {
   {
     try refusal(after: statement) { (writer) throws(RowStoreFailure) in
       try add(changesets, to: &writer)
-      try writer.add("INSERT INTO _kunlog.branches VALUES (\(index))".utf8, rows: 1)
+      writer.add("INSERT INTO _kunlog.branches VALUES (\(index))", rows: 1)
     }
   }
 

@@ -219,7 +219,7 @@ package final class MySQLRowStore: RowStore {
       table.loseVersions()
       var writer = RowWriter(session, connections)
       do throws(RowStoreFailure) {
-        try writer.add("BEGIN".utf8)
+        writer.add("BEGIN")
         if let load = ParallelLoad(changes.bytes) {
           let others = takeIdleSessions(atMost: load.usefulSessions - 1)
           defer { idleSessions.withLock { $0 += others } }
@@ -227,7 +227,7 @@ package final class MySQLRowStore: RowStore {
         } else {
           try writer.add(changes.bytes, to: name, present.shape)
         }
-        try writer.add(TableCatalog.noting(applied: index, of: changes.tabletID).utf8, rows: 1)
+        writer.add(TableCatalog.noting(applied: index, of: changes.tabletID), rows: 1)
         try writer.flush()
       } catch {
         try connections.requiring { () throws(MySQLFailure) in _ = try session.run("ROLLBACK") }

@@ -68,7 +68,7 @@ struct PageQuery {
   }
 
   private func append(_ list: RowSearch.List, to sql: inout [UInt8]) throws(SQLError) {
-    sql.append(sql: "(\(list.columns.map { shape[$0].name }.joined(separator: ", "))) IN ")
+    sql.append(sql: shape.list(list.columns) + " IN ")
     for (place, tuple) in list.tuples.enumerated() {
       sql.append(sql: place == 0 ? "(" : ", ")
       try shape.appendTuple(tuple, of: list.columns, to: &sql)

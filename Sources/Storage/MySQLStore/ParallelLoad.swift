@@ -30,7 +30,8 @@ struct ParallelLoad {
       for (place, row) in rows.enumerated() {
         let part = place * sessions.count / rows.count
         if statements[part].last == UInt8(ascii: ")") { statements[part].append(sql: ", ") }
-        try shape.appendValues(of: row, to: &statements[part])
+        try shape.check(row)
+        statements[part] += try shape.values(shape.places, of: row)
       }
     } catch {
       throw .refused(error)

@@ -12,6 +12,9 @@ final class TableShape: Sendable {
   let definition: TabletRedefinition
   let table: MySQLTable
   let access: TableAccess
+  /// The columns that are not dropped, and their `list`.
+  let places: [Int]
+  let columnList: String
   /// Whether equal keys have equal bytes.
   private let hasExactKey: Bool
 
@@ -20,7 +23,8 @@ final class TableShape: Sendable {
     func places(_ test: (MySQLColumn) -> Bool) -> Set<Int> {
       Set(table.columns.indices.filter { table.columns[$0].map(test) == true })
     }
-    (self.definition, self.table) = (definition, table)
+    (self.definition, self.table, self.places) = (definition, table, places { _ in true }.sorted())
+    columnList = "(\(table.columns.compactMap { $0?.name }.joined(separator: ", ")))"
     access = TableAccess(
       key: table.key, indexes: table.indexes.map { TableAccess.Index(columns: $0.columns, isOrdered: $0.isOrdered) },
       searchable: places(\.isSearchable), ordered: places(\.isComparable))
@@ -32,6 +36,20 @@ final class TableShape: Sendable {
 
   /// A column that is not dropped.
   subscript(place: Int) -> MySQLColumn { table.columns[place]! }
+
+  /// The names of these columns, in parentheses.
+  func list(_ columns: [Int]) -> String { "(\(columns.map { self[$0].name }.joined(separator: ", ")))" }
+
+  /// An element of a list after VALUES.
+  func values(_ columns: [Int], of row: TabletRow) throws(SQLError) -> [UInt8] {
+    var sql: [UInt8] = []
+    for column in columns {
+      sql.append(sql: sql.isEmpty ? "(" : ", ")
+      try self[column].appendLiteral(row[column], to: &sql)
+    }
+    sql.append(sql: ")")
+    return sql
+  }
 
   func check(_ row: TabletRow) throws(SQLError) {
     guard row.count == table.columns.count else {
