@@ -115,3 +115,19 @@ extension TableShape {
     sql.append(sql: ")")
   }
 }
+
+extension RowSearch {
+  /// Without the tests that would make a query longer than MySQL's packet of 64 MiB. The search then finds more rows.
+  var fittingOneQuery: RowSearch {
+    var (search, room) = (self, 8 << 20)
+    func takes(_ values: some Sequence<StoredValue>) -> Bool {
+      let size = values.reduce(0) { $0 + 40 + $1.lengthBytes }
+      guard size <= room else { return false }
+      room -= size
+      return true
+    }
+    search.conditions = conditions.filter { takes([$0.value]) }
+    if let list, !takes(list.tuples.joined()) { search.list = nil }
+    return search
+  }
+}

@@ -79,5 +79,5 @@ final class StoredVersion: TableVersion {
     shape.precedes(first, second, in: search)
   }
 
-  func rows(_ search: RowSearch) -> any RowCursor { PageCursor(search, self) }
+  func rows(_ search: RowSearch) -> any RowCursor { PageCursor(search.fittingOneQuery, self) }
 }

@@ -56,7 +56,7 @@ final class TableShape: Sendable {
       throw SQLError(.internalError, "a row has other columns than its table")
     }
     try table.check(row: row)
-    let size = row.reduce(0) { $0 + ($1.textValue?.utf8.count ?? $1.blobValue?.count ?? 0) }
+    let size = row.reduce(0) { $0 + $1.lengthBytes }
     guard size > Self.maximumRowBytes else { return }
     throw SQLError(
       .programLimitExceeded, "a row of table \"\(definition.table.name)\" is too large for a MySQL shard",
@@ -116,6 +116,9 @@ final class TableShape: Sendable {
 }
 
 extension StoredValue {
+  /// Of a text or blob; 0 for other values.
+  var lengthBytes: Int { textValue?.utf8.count ?? blobValue?.count ?? 0 }
+
   fileprivate var isReal: Bool { if case .real = self { true } else { false } }
 
   fileprivate func hasStorageClass(of other: StoredValue) -> Bool {
