@@ -26,6 +26,8 @@ package final class Supervisor {
 
   /// How long a MySQL server may take to shut down before it is killed.
   private static let serverGraceMilliseconds = 15_000
+  /// How mysqld asks to be started again, after CLONE or RESTART.
+  private static let serverRestart = ChildExit.code(16)
 
   private let directory: ClusterDirectory
   private var commandLine: NodeCommandLine
@@ -170,7 +172,7 @@ package final class Supervisor {
     children[index].pauseMilliseconds = pause
     children[index].failure = status == .code(0) ? "" : lastLine(of: children[index].layout.name)
     onEvent?("\(children[index].layout.name) ended (\(status)); starting it again\(pause > 0 ? " in \(pause) ms" : "")")
-    if case .code(1...) = status { onEvent?("  " + children[index].failure) }
+    if case .code(1...) = status, status != Self.serverRestart { onEvent?("  " + children[index].failure) }
     children[index].retry = LoopTimer(afterMilliseconds: max(1, pause)) { [weak self] in
       guard let self, !self.isStopping else { return }
       do { try self.start(index) } catch { self.onEvent?("\(self.children[index].layout.name) cannot start: \(error)") }

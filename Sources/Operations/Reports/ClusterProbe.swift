@@ -98,8 +98,8 @@ package final class ClusterProbe {
           (node.commitIndex, node.appliedIndex, node.lastIndex) = (
             status.commitIndex, status.appliedIndex, status.lastIndex
           )
+          node.metadataIndex = status.metadataIndex
         }
-        node.metadataIndex = status.metadataIndex
         node.tablets = status.tablets
         (node.sizeBytes, node.slotLagBytes) = (status.sizeBytes, status.slotLagBytes)
         node.setAside = status.setAside.map { id in

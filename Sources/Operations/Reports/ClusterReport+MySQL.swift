@@ -54,9 +54,11 @@ extension ClusterReport {
       }
       let start = "The MySQL server \(server.address) of \(node.name)"
       let problem = server.problem.map { ": \($0.hasSuffix(".") ? String($0.dropLast()) : $0)." } ?? "."
+      let hasOthers = nodes.count { $0.shard == node.shard } > 1
       return switch server.state {
       case "unreachable":
-        "\(start) does not answer\(problem) Start it. If its data is lost, start an empty server at that address."
+        "\(start) does not answer\(problem) Start it."
+          + (hasOthers ? " If its data is lost, start an empty server at that address." : "")
       case "rebuilding": "\(start) is being rebuilt from the primary\(problem)"
       case "detached": "\(start) waits for a primary\(problem)"
       case "primary", "replica": "\(start) has a problem\(problem)"
@@ -70,12 +72,14 @@ extension ClusterReport {
     shards.filter { $0.isMySQL && $0.leader == nil && !$0.isLeftOut }.map { shard in
       let servers = nodes.filter { $0.shard == shard.id }.compactMap(\.mysql)
       let ready = servers.count { !["unknown", "unreachable"].contains($0.state) }
-      let needed = servers.count - servers.count / 2
+      let needed = servers.count / 2 + 1
       let start =
         shard.primary.map { "The primary of shard \(shard.id) (\($0)) does not serve." }
         ?? "Shard \(shard.id) has no primary."
       if ready < needed {
-        return "\(start) Start at least \(needed) of its \(servers.count) MySQL servers, each with its wrapper."
+        return servers.count == 1
+          ? "\(start) Start its MySQL server and its wrapper."
+          : "\(start) Start at least \(needed) of its \(servers.count) MySQL servers, each with its wrapper."
       }
       guard nodes.contains(where: { $0.role == "manager" && $0.state == "up" }) else {
         return "\(start) Start a cluster manager, which elects the primary."

@@ -44,7 +44,7 @@ def fullsync(site: Site) -> None:
     with site.direct(primary) as session:
         expect("acknowledgements", session.run("SELECT @@rpl_semi_sync_source_wait_for_replica_count"), [(len(replicas),)])
     with site.paused(replicas[0].name), site.postgres(timeout_seconds=3) as client:
-        expect_failure("", lambda: client.run("INSERT INTO confirmed VALUES (2)"))
+        expect_failure("08007", lambda: client.run("INSERT INTO confirmed VALUES (2)"))
     site.kunlog("shard", "set", "3", "--fullsync-consistency-level", "0")
     site.await_health()
     site.sql("DROP TABLE confirmed")
