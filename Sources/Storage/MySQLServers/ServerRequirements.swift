@@ -60,8 +60,9 @@ package enum ServerRequirements {
 
   /// The lines for the section `[mysqld]`. Each server also needs a `server_id` of its own.
   package static var optionLines: [String] {
-    // The relay log's default name has the host's name in it, which may change.
-    settings.filter { !$0.isImplied }.map(\.line) + ["relay_log=relay-bin"]
+    // The relay log's default name has the host's name in it, which may change. A replica syncs its relay log after each event,
+    // so large events save syncs.
+    settings.filter { !$0.isImplied }.map(\.line) + ["relay_log=relay-bin", "binlog_row_event_max_size=1048576"]
       + plugins.map { "plugin_load_add=\($0.library)" }
   }
 
