@@ -40,10 +40,11 @@ def check_long_row(site: Site) -> None:
     site.sql(
         f"CREATE TABLE altered ({', '.join(f'{name} varchar(760)' for name in names)}) WITH (shard = {MYSQL_SHARDS[0]})",
         f"INSERT INTO altered SELECT {', '.join(['text'] * len(names))} FROM repeat('😀', 760) text")
-    state = None
+    is_refused = False
     try:
         site.sql(*(f"CREATE INDEX ON altered ({name})" for name in names))
     except SQLFailure as failure:
-        state = failure.state
-    expect("indexes for a long row", (state, site.sql("DELETE FROM altered RETURNING length(c0)")), ("0A000", [(760,)]))
+        is_refused = "a MySQL shard cannot store this row" in str(failure)
+    deleted = site.sql("ALTER TABLE altered ADD n int", "DELETE FROM altered RETURNING length(c0)")
+    expect("indexes for a long row", (is_refused, deleted), (True, [(760,)]))
     site.sql("DROP TABLE altered")
