@@ -2,8 +2,10 @@
 
 import time
 
+from kunlog_tools.bench.common import Failure
 from kunlog_tools.streams.site import expect, expect_failure, expect_words
 
+from .sessions import SQLFailure
 from .site import Site, report
 
 
@@ -44,7 +46,13 @@ def fullsync(site: Site) -> None:
     with site.direct(primary) as session:
         expect("acknowledgements", session.run("SELECT @@rpl_semi_sync_source_wait_for_replica_count"), [(len(replicas),)])
     with site.paused(replicas[0].name), site.postgres(timeout_seconds=3) as client:
-        expect_failure("08007", lambda: client.run("INSERT INTO confirmed VALUES (2)"))
+        try:
+            client.run("INSERT INTO confirmed VALUES (2)")
+        except SQLFailure as failure:
+            # The timeout ends the wait for the commit, or for the read before it.
+            expect(f"an error that clients must expect ({failure})", failure.is_unknown or failure.is_rolled_back, True)
+        else:
+            raise Failure("a commit was acknowledged without the paused replica")
     site.kunlog("shard", "set", "3", "--fullsync-consistency-level", "0")
     site.await_health()
     site.sql("DROP TABLE confirmed")
