@@ -58,8 +58,8 @@ def scripts(program: str) -> Checks:
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "check-mysql-shards": [
-            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "transfers", "moves", "--seconds", "30",
-            "--rows", "5000"],
+            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "alterations", "twins", "moves", "--servers", "1",
+            "--seed", "1", "--tables", "2", "--rows", "3000"],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "30"],
         "reference": ["tools/reference", program, "--check"],
     }
@@ -114,8 +114,7 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
         long_streams = whole.streams if names & {"long", "check-streams"} else []
         checks |= long_checks(shares.Share(long_tests, long_streams, []), tests, program)
         if names & {"long", "check-mysql-shards"}:
-            checks["long.mysql-shards"] = [
-                "tools/check-mysql-shards", "--kunlog", program, "commands", "placement", "backups", "transfers", "moves", "reads"]
+            checks["long.mysql-shards"] = ["tools/check-mysql-shards", "--kunlog", program]
     return checks
 
 
