@@ -30,7 +30,7 @@ import Testing
   /// InnoDB cannot have it.
   private func index(_ fixture: Fixture) throws -> Command {
     var options = IndexOptions()
-    options.method = "brin"
+    options.method = "gin"
     return .createIndex(
       IndexDraft(name: "i", tableID: try fixture.id("t"), parts: [.init(column: 1)], options: options))
   }

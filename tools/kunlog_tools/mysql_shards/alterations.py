@@ -35,16 +35,18 @@ def check(site: Site) -> None:
 
 
 def check_long_row(site: Site) -> None:
-    """With all these indexes, InnoDB could not change the row any more."""
+    """With all these indexes, InnoDB could not change the row any more. The shard refuses them, and keeps the row."""
     names = [f"c{number}" for number in range(8)]
     site.sql(
         f"CREATE TABLE altered ({', '.join(f'{name} varchar(760)' for name in names)}) WITH (shard = {MYSQL_SHARDS[0]})",
         f"INSERT INTO altered SELECT {', '.join(['text'] * len(names))} FROM repeat('😀', 760) text")
+    site.sql(*(f"CREATE INDEX by_{name} ON altered ({name})" for name in names))
     is_refused = False
     try:
-        site.sql(*(f"CREATE INDEX ON altered ({name})" for name in names))
+        site.sql("ALTER TABLE altered ADD n int")
     except SQLFailure as failure:
-        is_refused = "a MySQL shard cannot store this row" in str(failure)
+        is_refused = "a MySQL shard cannot store this row" in str(failure) and "Drop the index" in str(failure)
+    site.sql(*(f"DROP INDEX by_{name}" for name in names))
     deleted = site.sql("ALTER TABLE altered ADD n int", "DELETE FROM altered RETURNING length(c0)")
     expect("indexes for a long row", (is_refused, deleted), (True, [(760,)]))
     site.sql("DROP TABLE altered")
