@@ -101,7 +101,10 @@ extension Replica {
     return []
   }
 
-  /// The first entry from which `entries` can return all, including archived ones; `.max` once the replica has ended.
+  /// Whether it has started and not ended.
+  package var isRunning: Bool { log != nil }
+
+  /// The first entry from which `entries` can return all, including archived ones; `.max` unless the replica runs.
   package var historyFirstIndex: UInt64 { log?.historyFirstIndex ?? .max }
 
   var endedError: ReplicaError {

@@ -69,6 +69,8 @@ final class ArchiveKeeper {
   private let worker = WorkerThread(name: "metadata-archive", isBackground: true)
   private let logger = Logger(label: "metadata-archive")
   private weak var replica: Replica<MetadataMachine>?
+  /// A replica that has ended gives no history. Nothing must be deleted for that reason.
+  private var runningReplica: Replica<MetadataMachine>? { replica?.isRunning == true ? replica : nil }
   private var timer: LoopTimer?
   private var isBusy = false
   private let started = (seconds: time(nil), nanoseconds: Loop.now)
@@ -101,7 +103,8 @@ final class ArchiveKeeper {
     isBusy = true
     LoopActor.start { [self, configuration] in
       defer { isBusy = false }
-      while let outcome = try? await worker.run({ [chronicled, now] in Self.keep(configuration, chronicled, now: now) })
+      while runningReplica != nil,
+        let outcome = try? await worker.run({ [chronicled, now] in Self.keep(configuration, chronicled, now: now) })
       {
         take(outcome)
         guard let overflow = outcome.overflow else { return }
@@ -120,7 +123,7 @@ final class ArchiveKeeper {
         chronicled = entries.last?.index ?? last
       }
     } catch {
-      if timer != nil {
+      if runningReplica != nil {
         logger.error("records up to \(last) leave the archive without going into the chronicle: \(error)")
       }
     }
@@ -155,7 +158,7 @@ final class ArchiveKeeper {
       problem = nil
     }
     if let warning = outcome.warning { logger.critical("\(warning)") }
-    guard let replica else { return }
+    guard let replica = runningReplica else { return }
     replica.archiveChanged(found: outcome.segments, removed: outcome.removed)
     // Files in an unreadable folder still exist.
     if problem == nil { replica.machine.images?.prune(before: replica.historyFirstIndex) }

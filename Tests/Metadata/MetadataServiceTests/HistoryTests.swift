@@ -200,4 +200,32 @@ import Testing
       try await cluster.eventually { (try? FileSystem.read(damaged)).map { $0 != bytes } ?? false }
     }
   }
+
+  @Test func imagesOutlastAFailureOfTheReplica() async throws {
+    let adjust = { (configuration: inout MetaNodeConfiguration) in
+      configuration.segmentBytes = 4096
+      configuration.imageDistance = 20
+    }
+    try await withMetaCluster(1, keptEntries: 5, adjust: adjust) { cluster in
+      let client = try await cluster.bootstrapped()
+      try await Self.fill(cluster, client, records: 70)
+      let log = cluster.directory + "/meta1/metadata/log"
+      func images() -> Set<String> {
+        Set(((try? FileSystem.list(log + "/archive")) ?? []).filter { $0.hasSuffix(".image") })
+      }
+      try await cluster.eventually { images().count >= 2 }
+      let (before, node) = (images(), try #require(cluster.nodes[0]))
+      var hasFailed = false
+      node.onFailure = { _ in hasFailed = true }
+      // Without its folder, the log cannot begin another segment.
+      try FileSystem.rename(log, log + ".away")
+      let writer = Task { try await Self.fill(cluster, client, records: 90) }
+      defer { writer.cancel() }
+      try await cluster.eventually { hasFailed }
+      try FileSystem.rename(log + ".away", log)
+      // The archive is tidied every two seconds.
+      try await loopSleep(milliseconds: 2500)
+      #expect(images().isSuperset(of: before))
+    }
+  }
 }
