@@ -327,6 +327,26 @@ struct PreparedTransactionTests {
     await shard.finish()
   }
 
+  @Test("A write by key that fails runs again after what is prepared, since the row may have been told to differ")
+  func keyedFailureWaits() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1, uniqueName: false)
+    try await shard.insert(1, "not JSON")
+    let (transaction, other) = (shard.newID(), shard.newID())
+    _ = try await shard.answers(
+      shard.request("UPDATE t1 SET name = '[]' WHERE id = 1", in: transaction, locking: .keyedRows))
+    try await prepare(shard, transaction)
+    let writing = Task {
+      try await shard.answers(
+        shard.request("UPDATE t1 SET name = json(name) || '!' WHERE id = 1", in: other, locking: .keyedRows))
+    }
+    try await loopSleep(milliseconds: 50)
+    try await shard.client.finish(transaction, as: id(1), .commit, decisionIndex: 1, on: ShardFixture.shard)
+    #expect(try await writing.value == [.done(fragment: 0, affected: 1)])
+    await shard.finish()
+  }
+
   @Test("A write by key that finds no row waits for what is prepared, since the row may have been told to be there")
   func keyedWriteWaits() async throws {
     let shard = ShardFixture()

@@ -77,7 +77,11 @@ extension ExecuteCall {
     }
     return { [self] () async throws(Stop) in
       do throws(EngineFailure) {
-        var affected = try await progress?.finish(send) ?? 0
+        var affected: UInt64 = 0
+        do throws(EngineFailure) { affected = try await progress?.finish(send) ?? 0 } catch {
+          // Such a transaction may also have changed the row that has made it fail.
+          guard mayMiss, error.mayDependOnRows else { throw error }
+        }
         if affected == 0, progress == nil || isByKeys && Self.isKeyed(fragment),
           try await settle(Self.written(fragment)) || mayMiss
         {
@@ -170,4 +174,9 @@ extension ExecuteCall {
     let message = exchange(&pending, with: ShardResponse())
     return (try? await writer.send(message)) != nil
   }
+}
+
+extension EngineFailure {
+  /// False for a conflict, a lock that is not free, a timeout or a cancel.
+  fileprivate var mayDependOnRows: Bool { !["40", "55", "57"].contains(where: error.sqlState.rawValue.hasPrefix) }
 }
