@@ -170,6 +170,8 @@ package final class SchemaReconciler {
         consumed(image.index)
       } else {
         await carryOut(quick, image.index)
+        // Only a comparison that finds nothing to do wakes the waiters.
+        hasChanged = true
       }
     }
   }
