@@ -139,6 +139,7 @@ extension MySQLParser {
       "sql_no_cache", "sql_small_result", "sql_big_result", "sql_buffer_result")
     {
       if word.hasPrefix("distinct") || word == "unique" { core.distinct = .all }
+      if word == "sql_big_result" { core.sortsGroups = true }
       if word == "sql_calc_found_rows" { parsed.countsAllRows = true }
     }
     core.targets = try list { try $0.target() }

@@ -33,6 +33,8 @@ package struct SelectCore: Sendable, Hashable {
   package var condition: Expression?
   package var groupBy: [Expression] = []
   package var isGroupByDistinct = false
+  /// MySQL's SQL_BIG_RESULT.
+  package var sortsGroups = false
   package var having: Expression?
   package var windows: [WindowDefinition] = []
   /// `SELECT … INTO table`, which is always refused.

@@ -89,7 +89,7 @@ extension Analyzer {
       query.orderBy = GroupingSets.totalsLast(orderBy, keys: groupBy)
     }
     if orderBy.isEmpty { query.orderBy = try implicitOrder(of: select, statement, scope) }
-    VariableDigits(analyzer: self).adjust(&query, &select, scope, isRollup: sets.count > 1)
+    VariableDigits(analyzer: self).adjust(&query, &select, scope, sortsGroups: sets.count > 1 || core.sortsGroups)
     CheckedRows(analyzer: self).place(in: &query, &select, sets: &sets, isLimited: statement.limit != nil)
     query = try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
     return try VariableOrder(analyzer: self).sorted(query, written: select, having: writtenHaving)

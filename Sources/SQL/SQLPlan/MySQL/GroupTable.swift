@@ -13,7 +13,7 @@ struct GroupTable {
   /// The operands of each equality in WHERE and ON.
   private var equalities: [[TypedExpression]] = []
 
-  /// nil unless MariaDB needs the table whichever plan it chooses. The query must not have ROLLUP.
+  /// nil unless MariaDB needs the table whichever plan it chooses. The query must not have ROLLUP or SQL_BIG_RESULT.
   init?(of query: Query, _ analyzer: Analyzer) {
     // For these aggregates, MariaDB sorts the rows.
     guard case .select(let select) = query.body, !select.groupBy.isEmpty,

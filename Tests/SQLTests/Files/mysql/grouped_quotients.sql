@@ -79,3 +79,14 @@ SELECT g, sum(v / 3) AS s FROM part GROUP BY g WITH ROLLUP;
 --> 1 | 1.0000
 --> 2 | 1.3333
 --> NULL | 2.3333
+-- With SQL_BIG_RESULT the groups are sorted, and keep all digits.
+SELECT SQL_BIG_RESULT g, sum(v / 3) AS s FROM part GROUP BY g;
+--> [g int | s decimal]
+--> 1 | 1.0000
+--> 2 | 1.3333
+CREATE VIEW sorted_sums AS SELECT SQL_BIG_RESULT g, sum(v / 3) AS s FROM part GROUP BY g;
+--> OK
+SELECT * FROM sorted_sums;
+--> [g int | s decimal]
+--> 1 | 1.0000
+--> 2 | 1.3333
