@@ -502,7 +502,7 @@ struct SQLWriter {
       if slot(of: relation) != nil, rangeTable[relation].columns[index].name == RangeTable.tabletColumn {
         return "NULL"
       }
-      isNotNull = rangeTable[relation].columns[index].isNotNull && isTable(relation)
+      isNotNull = !nullable.contains(relation) && hasNoNulls(column: index, of: relation)
     } else {
       isNotNull = false
     }
@@ -512,9 +512,18 @@ struct SQLWriter {
     return item
   }
 
-  private func isTable(_ relation: Int) -> Bool {
-    if case .table = rangeTable[relation].source { return !nullable.contains(relation) }
-    return false
+  /// Whether it is a NOT NULL column of a table, or a view or subquery passes one on.
+  private func hasNoNulls(column: Int, of relation: Int) -> Bool {
+    switch rangeTable[relation].source {
+    case .table: return rangeTable[relation].columns[column].isNotNull
+    case .subquery(let query):
+      guard let select = query.mergeableSelect, column < select.targets.count,
+        case .column(let inner, let place, _) = select.targets[column],
+        select.from.contains(where: { $0.relations.contains(inner) && !$0.nullableRelations.contains(inner) })
+      else { return false }
+      return hasNoNulls(column: place, of: inner)
+    default: return false
+    }
   }
 
   /// The order in which the current query passes rows to its aggregates.
