@@ -75,11 +75,7 @@ extension DefinitionCommands {
 
   /// Whether one of the table's shards may be unable to hold its altered rows. It can refuse a commit, but not a record.
   func isAlteredAtCommit(_ table: TableDefinition) -> Bool {
-    let image = session.image
-    return !session.state.isInBlock
-      && image.leaves(of: table.id).flatMap { image.tablets(of: $0.id) }.contains {
-        !image.capabilities(of: $0.shardID).holdsEveryTable
-      }
+    !session.state.isInBlock && !session.image.shards(of: table.id, have: \.holdsEveryTable)
   }
 
   private func needsQuietTable(_ action: AlterTableAction, _ table: TableDefinition, text: String) -> Bool {

@@ -25,7 +25,7 @@ extension DefinitionCommands {
     try session.catalog.checkOwner(of: .table(table))
     try await session.awaitSchemaChange(of: table.id, scope)
     try checkMethod(statement)
-    if statement.isUnique, isAlteredAtCommit(table) { return try await createInBlock(statement, text: text, scope) }
+    if isAlteredAtCommit(table) { return try await createInBlock(statement, text: text, scope) }
     if statement.isUnique {
       try await session.catalogWriter.lockForDefinition([table.id])
       table = try session.catalog.table(statement.table, text: text)

@@ -8,6 +8,8 @@ package struct ShardCapabilities: Sendable, Hashable {
   package let holdsCopies: Bool
   /// It holds pieces of split tables, and the entries of global indexes.
   package let holdsPieces: Bool
+  /// It computes the condition of an UPDATE or DELETE once. Otherwise also beforehand, to fetch the rows.
+  package let searchesOnce: Bool
   /// It copies a large table for a schema change while others write (`TableCopy`).
   package let altersOnline: Bool
   /// Tables may come and go without being asked to, as the manager sees fit.
@@ -22,11 +24,11 @@ package struct ShardCapabilities: Sendable, Hashable {
   package let isBackedUp: Bool
 
   package static let sqlite = ShardCapabilities(
-    kindName: "SQLite", holdsEveryTable: true, holdsCopies: true, holdsPieces: true, altersOnline: true,
+    kindName: "SQLite", holdsEveryTable: true, holdsCopies: true, holdsPieces: true, searchesOnce: true, altersOnline: true,
     isBalanced: true,
     hasRaftGroup: true, hasReadableFollowers: true, streamsChanges: true, isBackedUp: true)
   package static let mysql = ShardCapabilities(
-    kindName: "MySQL", holdsEveryTable: false, holdsCopies: false, holdsPieces: false, altersOnline: false,
+    kindName: "MySQL", holdsEveryTable: false, holdsCopies: false, holdsPieces: false, searchesOnce: false, altersOnline: false,
     isBalanced: false,
     hasRaftGroup: false, hasReadableFollowers: false, streamsChanges: false, isBackedUp: false)
 }
@@ -44,6 +46,11 @@ extension ShardDefinition {
 extension Image {
   /// Those of an SQLite shard if there is no such shard.
   package func capabilities(of shard: ShardID) -> ShardCapabilities { shards[shard]?.capabilities ?? .sqlite }
+
+  /// Whether all shards with rows of a table have a capability.
+  package func shards(of table: ObjectID, have capability: (ShardCapabilities) -> Bool) -> Bool {
+    leaves(of: table).allSatisfy { tablets(of: $0.id).allSatisfy { capability(capabilities(of: $0.shardID)) } }
+  }
 
   /// The shards that lack a capability, ascending.
   package func shards(without capability: (ShardCapabilities) -> Bool) -> [ShardID] {

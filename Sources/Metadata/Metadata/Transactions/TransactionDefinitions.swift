@@ -100,11 +100,11 @@ extension Image {
         apply(.tableAltered(table, changesTablets: isRedefined), at: index)
       case .indexCreated(let definition):
         apply(event, at: step.index)
-        if definition.isUnique, !created.contains(definition.tableID) { redefine(definition.tableID, index) }
+        if mayRefuseRows(definition), !created.contains(definition.tableID) { redefine(definition.tableID, index) }
       case .indexDropped(let id):
         let old = indexes[id]
         apply(event, at: step.index)
-        if let old, old.isUnique { redefine(old.tableID, index) }
+        if let old, mayRefuseRows(old) { redefine(old.tableID, index) }
       case .sequenceAltered(var sequence):
         // Others take values meanwhile. One that begins again is a new sequence (`SequenceDecider.restart`).
         if let counted = committed.sequences[sequence.id] {
@@ -114,6 +114,11 @@ extension Image {
       default: apply(event, at: step.index)
       }
     }
+  }
+
+  /// Whether a tablet may be unable to have its rows in the index. It must then get the index before the commit.
+  fileprivate func mayRefuseRows(_ index: IndexDefinition) -> Bool {
+    index.isUnique || !shards(of: index.tableID, have: \.holdsEveryTable)
   }
 
   private mutating func redefine(_ id: ObjectID, _ index: UInt64) {
@@ -126,7 +131,7 @@ extension Image {
   package func tablesAltered(by id: GlobalTransactionID) -> [ObjectID: UInt64] {
     var altered: [ObjectID: UInt64] = [:]
     for step in transactions.definitions[id]?.steps ?? [] {
-      for table in step.alteredTables(indexes) { altered[table] = step.index }
+      for table in step.alteredTables(in: self) { altered[table] = step.index }
     }
     return altered
   }
@@ -143,7 +148,7 @@ extension Image {
       guard !isOutdated(index, table, id) else { return nil }
       table.definitionIndex = index
     }
-    let later = transactions.definitions[id]?.laterIndexes ?? []
+    let later = transactions.definitions[id]?.laterIndexes(in: image) ?? []
     return (table, image.indexes(of: table.id).filter { !later.contains($0.id) }.sorted { $0.id < $1.id })
   }
 
@@ -269,12 +274,12 @@ extension TransactionDefinitions.Step {
   /// Advances the transaction's image by this step.
   package func apply(to image: inout Image, over committed: Image) { image.define(self, over: committed) }
 
-  fileprivate func alteredTables(_ indexes: PersistentMap<ObjectID, IndexDefinition>) -> [ObjectID] {
+  fileprivate func alteredTables(in image: Image) -> [ObjectID] {
     events.compactMap { event in
       switch event {
       case .tableAltered(let table, true): table.id
-      case .indexCreated(let index) where index.isUnique: index.tableID
-      case .indexDropped(let id): indexes[id]?.tableID
+      case .indexCreated(let index) where image.mayRefuseRows(index): index.tableID
+      case .indexDropped(let id): image.indexes[id]?.tableID
       default: nil
       }
     }
@@ -284,14 +289,15 @@ extension TransactionDefinitions.Step {
 extension TransactionDefinitions {
   /// Indexes that only make queries faster, of tables that were there before them. They are built after the commit,
   /// beside the writers.
-  fileprivate var laterIndexes: Set<ObjectID> {
+  fileprivate func laterIndexes(in image: Image) -> Set<ObjectID> {
     var later: Set<ObjectID> = []
     for step in steps {
       var created: Set<ObjectID> = []
       for event in step.events {
         switch event {
         case .tableCreated(let table): created.insert(table.id)
-        case .indexCreated(let index) where !index.isUnique && !created.contains(index.tableID): later.insert(index.id)
+        case .indexCreated(let index) where !image.mayRefuseRows(index) && !created.contains(index.tableID):
+          later.insert(index.id)
         default: break
         }
       }

@@ -235,8 +235,9 @@ struct ModifyPlanner {
     if image.isDivided(table), (computed + rows.returning.values).contains(where: { $0.hasSubquery && $0.isVolatile }) {
       return nil
     }
-    // A MySQL shard computes the values of a search twice: to fetch the rows, and to change them.
-    if let condition, condition.hasSubquery, condition.isVolatile { return nil }
+    if let condition, condition.hasSubquery, condition.isVolatile, !image.shards(of: table.id, have: \.searchesOnce) {
+      return nil
+    }
     // Tablets return changed rows only, and a changed key must be known as it was. Only a single tablet undoes a failed shift.
     guard checks?.former.isEmpty != false, !image.isDivided(table) || !shiftsKeys && !watchesXmin,
       analyzer.writes.staysAtTablet(computed + rows.returning.values), TypedExpression.sharedSites(computed).isEmpty

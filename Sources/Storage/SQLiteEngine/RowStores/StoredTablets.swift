@@ -160,7 +160,6 @@ package struct StoredTablets {
     let result = await engine.workers.run { [store, maker = engine.maker] in
       Result { () throws(RowStoreFailure) -> [TabletPart: String] in
         if let copy { return try copy.run(store, maker) }
-        if case .index = part { try store.check(version, under: tablet.definition) }
         try store.redefine(tablet)
         return [:]
       }
@@ -247,18 +246,6 @@ package struct StoredTablets {
     }
     fork.version = version
     return try await engine.pool.take(.merger, [fork])
-  }
-}
-
-extension RowStore {
-  /// Throws unless a table with this definition can hold all rows. Blocks.
-  fileprivate func check(_ version: any TableVersion, under definition: TabletRedefinition) throws(RowStoreFailure) {
-    do throws(SQLError) {
-      let (check, rows) = (try rowCheck(for: definition), version.rows(RowSearch()))
-      while let row = try rows.next() { try check(row) }
-    } catch {
-      throw error.sqlState == .featureNotSupported ? .refused(error) : .lost(error)
-    }
   }
 }
 
