@@ -72,6 +72,7 @@ package final class SQLiteEngine: StorageEngine {
   package internal(set) var highestIndex: UInt64 = 0
   let history: ShardHistory
   var rowStore: (any RowStore)?
+  let keyReads: KeyReads
   var storedTablets: StoredTablets? { rowStore.map { StoredTablets(self, $0) } }
   /// Held while a SERIALIZABLE transaction is checked.
   let serializing = SerialGate()
@@ -112,6 +113,7 @@ package final class SQLiteEngine: StorageEngine {
     let closer = WorkerThread(name: "closer")
     spill = SpillStore(directory: directory.path, thresholdBytes: configuration.changeMemoryBytes, closer: closer)
     workers = WorkerPool(count: configuration.workers)
+    keyReads = KeyReads(workers)
     maker = TabletMaker(directory, hasOverlays: configuration.hasRowStore)
     let directory = directory
     pool = ConnectionPool(

@@ -21,7 +21,8 @@ extension SQLiteEngine {
   /// Tries work that runs a fragment, if that is small and prepared.
   func briefly<Value>(_ fragment: ShardFragment, on connection: TabletConnection, _ work: () -> Value?) -> Value? {
     guard fragment.parameterRows <= Self.briefRows, fragment.parameters.count <= SQLiteDatabase.briefBytes,
-      connection.overlays == nil, connection.preparedStatement(fragment.sql) != nil
+      connection.overlays == nil || connection.overlays?.main.briefRows != nil,
+      connection.preparedStatement(fragment.sql) != nil
     else { return nil }
     return briefly(on: connection, work)
   }

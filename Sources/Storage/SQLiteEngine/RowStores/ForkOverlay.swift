@@ -23,6 +23,8 @@ final class ForkOverlay {
   let table: String
   /// Whether the version no longer counts.
   private(set) var isComplete = false
+  /// Set while a query runs on the loop.
+  var briefRows: BriefRows?
   private let handle: ForkHandle
   private let texts: (isTouched: String, touch: String, insert: String)
   private let hasChecks: Bool

@@ -26,6 +26,7 @@ final class MergedRows: VirtualRows {
   func endStatement() { (hashTables, hashedBytes) = ([], 0) }
 
   func rows(_ search: RowSearch, _ plan: SearchPlan) throws(SQLError) -> (any RowCursor)? {
+    if overlay.briefRows != nil { return overlay.briefRows?.rows(search, overlay.access).map(ListedRows.init) }
     if plan.scans, let found = try hashedRows(search, plan) { return ListedRows(found) }
     return try rows(search)
   }

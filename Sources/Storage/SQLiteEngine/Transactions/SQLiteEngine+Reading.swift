@@ -29,8 +29,14 @@ extension SQLiteEngine {
         if rows.count > 0 { _ = await sink(rows) }
         return 0
       }
-      let connection = try await pool.take(ready[0].version == nil ? .reader : .merger, ready)
+      // The plan for a virtual table would not name the index.
+      let isMerged = ready[0].version != nil && !fragment.sql.utf8.starts(with: "EXPLAIN ".utf8)
+      let connection = try await pool.take(isMerged ? .merger : .reader, ready)
       defer { pool.give(connection) }
+      if ready.count == 1, let rows = await readByKey(fragment, on: connection, session) {
+        if rows.count > 0 { _ = await sink(rows) }
+        return 0
+      }
       try await stream(FragmentCursor(fragment, on: connection), transaction, connection, session, sink)
       return 0
     }
@@ -52,7 +58,31 @@ extension SQLiteEngine {
   private func readBriefly(_ fragment: ShardFragment, _ forks: [Fork], _ session: ShardSession) -> EncodedRows? {
     guard forks[0].version == nil, let connection = pool.takeIdle(.reader, forks) else { return nil }
     defer { pool.give(connection) }
-    return briefly(fragment, on: connection) {
+    return readBriefly(fragment, on: connection, session)
+  }
+
+  /// The same for a query that needs only one row of a `RowStore`.
+  private func readByKey(_ fragment: ShardFragment, on connection: TabletConnection, _ session: ShardSession) async
+    -> EncodedRows?
+  {
+    guard let overlay = connection.overlays?.main, overlay.isEmpty else { return nil }
+    func run(with rows: BriefRows) -> (result: EncodedRows?, missed: [KeySearch?]) {
+      overlay.briefRows = rows
+      let result = readBriefly(fragment, on: connection, session)
+      let missed = overlay.briefRows.take()?.missed ?? []
+      return (missed.isEmpty ? result : nil, missed)
+    }
+    let trial = run(with: BriefRows())
+    guard trial.missed.count == 1, let search = trial.missed[0],
+      let rows = await keyReads.rows(search, in: overlay.version, of: overlay.tablet)
+    else { return trial.result }
+    return run(with: BriefRows(fetched: (search, rows))).result
+  }
+
+  private func readBriefly(_ fragment: ShardFragment, on connection: TabletConnection, _ session: ShardSession)
+    -> EncodedRows?
+  {
+    briefly(fragment, on: connection) {
       connection.setSession(session)
       let cursor = FragmentCursor(fragment, on: connection)
       defer { cursor.abandon() }

@@ -31,6 +31,8 @@ SELECT DISTINCT title FROM early ORDER BY title LIMIT 4;
 --> t1001
 --> t1002
 --> T1003
+-- differs in mysql-shard: DISTINCT with ORDER BY reads all rows there, so it also reads the one that fails
+--< ERROR 1690 22003: bigint out of range
 SELECT DISTINCT karma FROM early p LEFT JOIN author a ON a.id = p.author LIMIT 3;
 --> [karma int]
 --> 0
