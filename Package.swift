@@ -325,7 +325,7 @@ let package = Package(
           "MySQLStore",
           [
             "Metadata", "MySQLClient", "MySQLTables", "Replica", "SQLTypes", "StorageEngine", "StorageNode",
-            "TabletSQL",
+            "TabletSQL", logging,
           ],
           optimizedForSize),
         target(

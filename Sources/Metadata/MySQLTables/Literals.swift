@@ -44,10 +44,12 @@ extension [UInt8] {
     append(ascii: "'")
   }
 
-  mutating func append(hexadecimal bytes: some Sequence<UInt8>, tag: UInt8? = nil) {
+  /// A literal that means the same under every `sql_mode` and character set.
+  package mutating func append(hexadecimal bytes: some Sequence<UInt8>, tag: UInt8? = nil) {
     append(contentsOf: "X'".utf8)
     if let tag { append(hexadecimalDigits: tag) }
-    for byte in bytes { append(hexadecimalDigits: byte) }
+    // Other targets call this without specializing it, and an array is read much faster than some sequence.
+    for byte in Array(bytes) { append(hexadecimalDigits: byte) }
     append(ascii: "'")
   }
 

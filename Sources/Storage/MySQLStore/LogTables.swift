@@ -1,5 +1,6 @@
 import Metadata
 import MySQLClient
+import MySQLTables
 import Replica
 import SQLTypes
 import StorageEngine
@@ -126,13 +127,11 @@ struct LogTables {
         !positions.isEmpty
       {
         let list = positions.compactMap { $0[0] }.joined(separator: ", ")
-        try connection.run(
-          "DELETE \(Self.byKey(table)) _kunlog.\(table) FROM _kunlog.\(table) WHERE position IN (\(list))")
+        let deletion = RowWriter.Statement.deletion(from: "_kunlog.\(table)", key: "position")
+        try connection.run(deletion.start + list + deletion.end)
       }
     }
   }
-
-  private static func byKey(_ table: String) -> String { "/*+ INDEX(\(table) PRIMARY) */" }
 
   // MARK: The checkpoint
 

@@ -13,7 +13,10 @@ package final class MySQLRowStore: RowStore {
   static let sessionCount = 4
   /// MySQL's errors that may pass: a full disk, no memory, locks, KILL, a read-only server.
   private static let passingErrors: Set<UInt32> = [3, 1021, 1030, 1037, 1041, 1114, 1205, 1213, 1290, 1317, 1836, 1878]
+  /// One page of InnoDB.
+  private static let emptyTableBytes: UInt64 = 16 << 10
   private static let tableExists: UInt32 = 1050
+  private static let lockWaitTimeout: UInt32 = 1205
 
   let connections: StoreConnections
   private let shard: ShardID
@@ -25,10 +28,14 @@ package final class MySQLRowStore: RowStore {
   private let image = Mutex(Image())
   /// Names that tables of other programs have.
   private let foreignPlaces = Mutex<Set<TablePlace>>([])
+  /// See `TableCatalog.Abandoned`.
+  private let abandonedPlaces: Mutex<Set<TablePlace>>
 
   /// Blocks.
   init(_ connections: StoreConnections, sessions: [MySQLConnection], shard: ShardID, leadership: UInt64) throws {
-    let found = try TableCatalog(connection: sessions[0]).recover()
+    let catalog = TableCatalog(connection: sessions[0])
+    let found = try catalog.recover()
+    abandonedPlaces = Mutex(Set(try catalog.abandoned().map(\.place)))
     (self.connections, self.shard, self.leadership) = (connections, shard, leadership)
     idleSessions = Mutex(sessions)
     tables = Mutex(Dictionary(uniqueKeysWithValues: found.map { ($0.tablet.id, StoredTable($0)) }))
@@ -65,7 +72,8 @@ package final class MySQLRowStore: RowStore {
 
   package var sizes: [TabletID: UInt64] {
     let known = measured.withLock { $0 }
-    return Dictionary(uniqueKeysWithValues: tables.withLock { Array($0.keys) }.map { ($0, known[$0] ?? 0) })
+    return Dictionary(
+      uniqueKeysWithValues: tables.withLock { Array($0.keys) }.map { ($0, known[$0] ?? Self.emptyTableBytes) })
   }
 
   /// Asks MySQL for `sizes`. Blocks.
@@ -113,6 +121,17 @@ package final class MySQLRowStore: RowStore {
     }
   }
 
+  /// Runs DDL that can be tried again later. It waits for at most a second if another program uses its table.
+  private func impatiently<Value>(_ session: MySQLConnection, _ body: (TableCatalog) throws(MySQLFailure) -> Value)
+    throws(RowStoreFailure) -> Value
+  {
+    try connections.attempting { () throws(MySQLFailure) in
+      try session.run("SET SESSION lock_wait_timeout = 1")
+      defer { _ = try? session.run("SET SESSION lock_wait_timeout = DEFAULT") }
+      return try body(TableCatalog(connection: session))
+    }
+  }
+
   private func description(of tablet: StoredTablet, at place: TablePlace?) throws(RowStoreFailure)
     -> StoredTable.Description
   {
@@ -155,14 +174,20 @@ package final class MySQLRowStore: RowStore {
       image.withLock { TableNames.places(of: tablet.id, table: table.id, in: $0) }
       ?? TableNames.places(of: tablet.id, named: table.name, in: "kunlog")
     var next = try description(of: tablet, at: places[0])
+    // The tablet's own former tables may still have both names.
+    let spare = TablePlace(
+      database: places[0].database,
+      name: MySQLTable.identifier(table.name, suffix: "\(tablet.id)_\(tablet.appliedIndex)"))
     try withSession { (session) throws(RowStoreFailure) in
       try defining { () throws(MySQLFailure) in
         try createDatabase(of: places[0], session)
-        let catalog = TableCatalog(connection: session)
-        do throws(MySQLFailure) { try catalog.change(to: next, by: next.creation(as: places[0].sql)) } catch {
-          guard error.number == Self.tableExists else { throw error }
-          next.place = places[1]
-          try catalog.change(to: next, by: next.creation(as: places[1].sql))
+        for place in places + [spare] {
+          next.place = place
+          do throws(MySQLFailure) {
+            return try TableCatalog(connection: session).change(to: next, by: next.creation(as: place.sql))
+          } catch {
+            guard error.number == Self.tableExists, place != spare else { throw error }
+          }
         }
       }
     }
@@ -195,9 +220,32 @@ package final class MySQLRowStore: RowStore {
     try changing(tablet) { (table, session) throws(RowStoreFailure) in
       table.loseVersions()
       try connections.requiring { () throws(MySQLFailure) in
-        try TableCatalog(connection: session).drop(table.description)
+        try TableCatalog(connection: session).abandon(tablet)
       }
+      if let place = table.description.place { abandonedPlaces.withLock { _ = $0.insert(place) } }
       tables.withLock { $0[tablet] = nil }
+    }
+  }
+
+  package var hasAbandonedTables: Bool { abandonedPlaces.withLock { !$0.isEmpty } }
+
+  /// Drops the tables of dropped tablets, and returns the names of those that other programs still use. Blocks.
+  package func dropAbandonedTables() throws(RowStoreFailure) -> [String] {
+    try withSession { (session) throws(RowStoreFailure) in
+      try impatiently(session) { (catalog) throws(MySQLFailure) in
+        let (abandoned, present) = (try catalog.abandoned(), try catalog.tables(withSizes: false))
+        var inUse: [String] = []
+        for table in abandoned {
+          do throws(MySQLFailure) {
+            try catalog.drop(table, comment: present[table.place]?.comment)
+            abandonedPlaces.withLock { _ = $0.remove(table.place) }
+          } catch {
+            guard error.number == Self.lockWaitTimeout else { throw error }
+            inUse.append(table.place.sql)
+          }
+        }
+        return inUse
+      }
     }
   }
 
@@ -250,7 +298,7 @@ package final class MySQLRowStore: RowStore {
   /// The tables whose names differ from the catalog's, each with a better name that is free.
   package var misnamedTables: [(tablet: TabletID, place: TablePlace)] {
     let (all, image) = (descriptions, image.withLock { $0 })
-    var taken = foreignPlaces.withLock { $0 }.union(all.compactMap(\.place))
+    var taken = foreignPlaces.withLock { $0 }.union(abandonedPlaces.withLock { $0 }).union(all.compactMap(\.place))
     return all.compactMap { present in
       guard present.place != nil,
         let places = TableNames.places(of: present.tablet.id, table: present.tablet.definition.table.id, in: image),
@@ -267,12 +315,10 @@ package final class MySQLRowStore: RowStore {
       var next = table.description
       guard let former = exchange(&next.place, with: place) else { return }
       try table.renaming { () throws(RowStoreFailure) in
-        try connections.attempting { () throws(MySQLFailure) in
+        try impatiently(session) { (catalog) throws(MySQLFailure) in
           try createDatabase(of: place, session)
-          defer { _ = try? session.run("SET SESSION lock_wait_timeout = DEFAULT") }
           do throws(MySQLFailure) {
-            try TableCatalog(connection: session).change(
-              to: next, by: "SET SESSION lock_wait_timeout = 1; RENAME TABLE \(former.sql) TO \(place.sql)")
+            try catalog.change(to: next, by: "RENAME TABLE \(former.sql) TO \(place.sql)")
           } catch {
             if error.number == Self.tableExists { foreignPlaces.withLock { _ = $0.insert(place) } }
             throw error

@@ -12,11 +12,11 @@ struct ParallelLoad {
 
   /// nil unless the changes are many inserts.
   init?(_ changes: LargeBytes) {
-    var onlyInserts = true
-    let read: Void? = try? RowChange.forEach(in: changes) { change in
-      if change.old == nil, let new = change.new { rows.append(new.map { $0 ?? .null }) } else { onlyInserts = false }
+    let read: Void? = try? RowChange.forEach(in: changes) { (change) throws(SQLError) in
+      guard change.old == nil, let new = change.new else { throw SQLError(.internalError, "not an insert") }
+      rows.append(new.map { $0 ?? .null })
     }
-    guard read != nil, onlyInserts, usefulSessions > 1 else { return nil }
+    guard read != nil, usefulSessions > 1 else { return nil }
   }
 
   var usefulSessions: Int { rows.count / Self.leastRows }

@@ -1,3 +1,4 @@
+import Logging
 import MySQLClient
 import StorageEngine
 import Synchronization
@@ -29,11 +30,15 @@ final class ReplicaReader: Sendable {
   /// Runs a query. false: its rows are void, and the primary must answer this query and all later ones. Blocks.
   func run(_ sql: [UInt8], each: (MySQLRow) -> Void) -> Bool {
     state.withLock { state in
+      if case .unavailable = state { return false }
       if case .untried = state { state = connect() }
       guard case .reading(let connection, let renames) = state, (try? connection.run(sql, each: each)) != nil,
         (try? connection.rows("SELECT leadership FROM _kunlog.shard")) == [["\(leadership)"]], table.renames == renames
       else {
         state = .unavailable
+        guard !replicas.isEmpty else { return false }
+        let name = table.description.shape.definition.table.name
+        Logger(label: "wrapper").warning("reads table \(name) from the primary, because no replica has kept up with it")
         return false
       }
       return true

@@ -12,6 +12,11 @@ struct RowWriter {
     var end = ""
     /// What MySQL counts for each row.
     var affectedRows = 1
+
+    /// Without the hint, or in the form for several tables, MySQL may scan, and wait for the rows of prepared branches.
+    static func deletion(from table: String, key: String) -> Statement {
+      Statement(start: "DELETE /*+ INDEX(t PRIMARY) */ FROM \(table) AS t WHERE \(key) IN (", end: ")")
+    }
   }
 
   private static let batchBytes = 512 << 10
@@ -133,8 +138,7 @@ struct RowWriter {
     let key = shape.table.key
     var tuple: [UInt8] = []
     try shape.appendTuple(key.map { row[$0] }, of: key, to: &tuple)
-    append(
-      tuple, to: Statement(start: "DELETE FROM \(table) WHERE \(shape.list(key)) IN (", end: ")"), isDeletion: true)
+    append(tuple, to: .deletion(from: table, key: shape.list(key)), isDeletion: true)
   }
 
   /// MySQL's UPDATE takes one list of values. This form takes many, and counts a changed row twice and a missing row once.

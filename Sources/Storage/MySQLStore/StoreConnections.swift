@@ -105,18 +105,6 @@ package final class StoreConnections: Sendable {
 
 extension [UInt8] {
   mutating func append(sql text: String) { self += text.utf8 }
-
-  /// Appends a literal that means the same under every `sql_mode` and character set.
-  mutating func append(hexadecimal bytes: some Collection<UInt8>) {
-    func digit(_ value: UInt8) -> UInt8 { value &+ (value < 10 ? 48 : 87) }
-    append(sql: "X'")
-    reserveCapacity(count + 2 * bytes.count + 1)
-    for byte in bytes {
-      append(digit(byte >> 4))
-      append(digit(byte & 15))
-    }
-    append(UInt8(ascii: "'"))
-  }
 }
 
 extension MySQLRow {

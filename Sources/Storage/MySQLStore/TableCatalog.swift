@@ -1,5 +1,6 @@
 import Metadata
 import MySQLClient
+import MySQLTables
 import SQLTypes
 import StorageEngine
 import StorageNode
@@ -13,7 +14,10 @@ struct TableCatalog {
     CREATE TABLE IF NOT EXISTS _kunlog.tablets (
       tablet BIGINT UNSIGNED, is_next BOOLEAN, database_name VARBINARY(256) NOT NULL, table_name VARBINARY(256) NOT NULL,
       defined_at BIGINT UNSIGNED NOT NULL, applied_at BIGINT UNSIGNED NOT NULL, definition LONGBLOB NOT NULL, refusal BLOB,
-      PRIMARY KEY (tablet, is_next)) ENGINE = InnoDB
+      PRIMARY KEY (tablet, is_next)) ENGINE = InnoDB;
+    CREATE TABLE IF NOT EXISTS _kunlog.abandoned (
+      tablet BIGINT UNSIGNED, defined_at BIGINT UNSIGNED, database_name VARBINARY(256), table_name VARBINARY(256),
+      PRIMARY KEY (tablet, defined_at, table_name, database_name)) ENGINE = InnoDB
     """
 
   let connection: MySQLConnection
@@ -30,13 +34,6 @@ struct TableCatalog {
       throw error
     }
     try confirmNext(of: next.tablet.id)
-  }
-
-  func drop(_ present: StoredTable.Description) throws(MySQLFailure) {
-    let id = present.tablet.id
-    try connection.run("UPDATE _kunlog.tablets SET is_next = TRUE WHERE tablet = \(id)")
-    if let place = present.place { try connection.run("DROP TABLE IF EXISTS \(place.sql)") }
-    try forgetNext(of: id)
   }
 
   /// Records a change that needs no DDL.
@@ -79,6 +76,47 @@ struct TableCatalog {
 
   private func forgetNext(of tablet: TabletID) throws(MySQLFailure) {
     try connection.run("DELETE FROM _kunlog.tablets WHERE tablet = \(tablet) AND is_next = TRUE")
+  }
+
+  // MARK: Dropping
+
+  /// The table of a tablet that is gone. DROP TABLE waits for all transactions that have read it, so the log must not run that.
+  struct Abandoned {
+    let tablet: TabletID
+    let definedAt: UInt64
+    let place: TablePlace
+  }
+
+  func abandon(_ tablet: TabletID) throws(MySQLFailure) {
+    try connection.run(
+      """
+      BEGIN; REPLACE INTO _kunlog.abandoned
+      SELECT tablet, defined_at, database_name, table_name FROM _kunlog.tablets WHERE tablet = \(tablet) AND is_next = FALSE;
+      DELETE FROM _kunlog.tablets WHERE tablet = \(tablet); COMMIT
+      """)
+  }
+
+  func abandoned() throws(MySQLFailure) -> [Abandoned] {
+    var found: [Abandoned] = []
+    try connection.run(Array("SELECT tablet, defined_at, database_name, table_name FROM _kunlog.abandoned".utf8)) {
+      let place = TablePlace(database: $0.text(2) ?? "", name: $0.text(3) ?? "")
+      found.append(Abandoned(tablet: TabletID(rawValue: $0.number(0)), definedAt: $0.number(1), place: place))
+    }
+    return found
+  }
+
+  /// - Parameter comment: of the table that has the name now. After a failure, that may be another one.
+  func drop(_ table: Abandoned, comment: String?) throws(MySQLFailure) {
+    if comment == Self.comment(of: table.tablet, definedAt: table.definedAt) {
+      try connection.run("DROP TABLE \(table.place.sql)")
+    }
+    var sql = Array(
+      "DELETE FROM _kunlog.abandoned WHERE tablet = \(table.tablet) AND defined_at = \(table.definedAt)".utf8)
+    for (column, name) in [("table_name", table.place.name), ("database_name", table.place.database)] {
+      sql.append(sql: " AND \(column) = ")
+      sql.append(hexadecimal: name.utf8)
+    }
+    try connection.run(sql)
   }
 
   // MARK: Reading

@@ -6,10 +6,11 @@ import SQLiteEngine
 import StorageEngine
 import StorageNode
 
-/// What a leading wrapper does now and then: it renames tables after the catalog, measures them, and trims the log.
+/// What a leading wrapper does now and then: it drops and renames tables after the catalog, measures them, and trims the log.
 @LoopActor
 final class Housekeeping {
   private static let lookMilliseconds = 250
+  private static let dropNanoseconds: UInt64 = 3_000_000_000
   private static let trimNanoseconds: UInt64 = 10_000_000_000
   /// Moves learn of a position in the log a moment before the metadata log says that they need it.
   private static let keptNanoseconds: UInt64 = 60_000_000_000
@@ -29,6 +30,9 @@ final class Housekeeping {
   /// Whether the catalog or the tables have changed since their names were compared.
   private var mayBeMisnamed = true
   private var tabletCount = 0
+  /// The dropped tables that other programs still use, and when they are tried again.
+  private var tablesInUse: [String] = []
+  private var nextDrop: UInt64 = 0
 
   init(_ store: PrimaryStore, _ machine: ShardStateMachine, _ engine: SQLiteEngine, logger: Logger) {
     (self.store, self.machine, self.engine, self.logger, firstIndex) = (
@@ -49,6 +53,7 @@ final class Housekeeping {
     LoopActor.start { [self] in
       defer { isWorking = false }
       do {
+        if store.rows.hasAbandonedTables, Loop.now >= nextDrop { try await dropAbandonedTables() }
         if exchange(&tabletCount, with: engine.tablets.count) != tabletCount || mayBeMisnamed { try await rename() }
         if Loop.now >= nextTrim { try await trimAndMeasure() }
       } catch RowStoreFailure.refused(let error) {
@@ -58,6 +63,14 @@ final class Housekeeping {
         // The leadership has ended.
       }
     }
+  }
+
+  private func dropAbandonedTables() async throws {
+    let inUse = try await thread.run { [store] in try store.rows.dropAbandonedTables() }
+    for name in inUse where !tablesInUse.contains(name) {
+      logger.notice("table \(name) is dropped in MySQL once another program's transaction that has read it ends")
+    }
+    (tablesInUse, nextDrop, mayBeMisnamed) = (inUse, inUse.isEmpty ? 0 : Loop.now + Self.dropNanoseconds, true)
   }
 
   private func rename() async throws {

@@ -1,4 +1,5 @@
 import EventLoop
+import MySQLServers
 import MySQLStore
 import Replica
 
@@ -10,7 +11,7 @@ import Replica
 final class ReadLease {
   private typealias Waiter = (since: UInt64, resume: UnsafeContinuation<ReplicaError?, Never>)
 
-  private static let nanoseconds: UInt64 = 1_000_000_000
+  private static let nanoseconds = ServerKeeper.leaseMilliseconds * 1_000_000
   /// A read that waits for longer is told to look for the leader.
   private static let patienceMilliseconds = 3000
 

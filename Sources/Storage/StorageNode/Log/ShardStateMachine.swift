@@ -231,7 +231,7 @@ package final class ShardStateMachine: StateMachine {
     do {
       for index in try await engine.accept(batch) { follow(index) }
     } catch {
-      logger.critical("the shard's log cannot be applied: \(error)")
+      logger.log(level: Self.level(of: error), "the shard's log cannot be applied: \(error)")
       throw error
     }
   }
@@ -256,14 +256,19 @@ package final class ShardStateMachine: StateMachine {
       var failure: ReplicaError?
       do throws(SQLError) { try await self.engine.settle(entry: index) } catch {
         failure = .failed("the shard's log cannot be applied: \(error)")
-        self.fail("entry \(index) of the shard's log cannot be applied: \(error)")
+        self.fail("entry \(index) of the shard's log cannot be applied: \(error)", level: Self.level(of: error))
       }
       for waiting in self.underWay.removeValue(forKey: index) ?? [] { waiting(failure) }
     }
   }
 
-  private func fail(_ reason: String) {
-    logger.critical("\(reason)")
+  /// If the engine has only lost its `RowStore`, the next leader applies the entries.
+  private static func level(of error: SQLError) -> Logger.Level {
+    error.sqlState == .serializationFailure ? .debug : .critical
+  }
+
+  private func fail(_ reason: String, level: Logger.Level = .critical) {
+    logger.log(level: level, "\(reason)")
     let told = onFailure
     onFailure = nil
     told?(reason)
