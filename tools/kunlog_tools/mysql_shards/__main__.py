@@ -6,8 +6,9 @@
   backups      backups and restores that leave MySQL shards out
   twins        random statements give the same answers on both kinds of shard
   alterations  ALTER TABLE fills and converts rows, or fails and leaves them alone
+  queues       sessions add and remove their own rows of a small table, and never wait for each other
   transfers    transfers between accounts while processes are killed and paused
-  moves        a table moves in, between the MySQL shards and out, under writes
+  moves        a table moves in, between the MySQL shards and out, under writes and through failovers
   reads        reads by key beside MySQL's own rate; a wrapper's memory during a scan
 
 Times and rates are reported, and never asserted.
@@ -23,7 +24,7 @@ from collections.abc import Callable
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 
-from . import alterations, backups, commands, moves, placement, quickstart, reads, transfers, twins
+from . import alterations, backups, commands, moves, placement, queues, quickstart, reads, transfers, twins
 from .faults import FAULTS
 from .site import Site
 
@@ -45,7 +46,7 @@ def main() -> int:
     parts: dict[str, Callable[[Site], None]] = {
         "quickstart": quickstart.check, "commands": commands.check, "placement": placement.check, "backups": backups.check,
         "twins": lambda site: twins.check(site, arguments.seed, arguments.tables),
-        "alterations": alterations.check,
+        "alterations": alterations.check, "queues": queues.check,
         "transfers": lambda site: transfers.check(site, arguments.seconds, arguments.seed, arguments.fault),
         "moves": lambda site: moves.check(site, arguments.rows),
         "reads": lambda site: reads.check(site, arguments.megabytes)}

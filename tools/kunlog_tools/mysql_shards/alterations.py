@@ -1,9 +1,9 @@
 """Changes of a table on a MySQL shard that must look at its rows. Those that fail leave the table as it was."""
 
-from kunlog_tools.streams.site import expect
+from kunlog_tools.streams.site import expect, wait_until
 
-from .sessions import Rows, SQLFailure
-from .site import MYSQL_SHARDS, Site
+from .sessions import Rows, Session, SQLFailure
+from .site import MYSQL_SHARDS, PATIENCE_SECONDS, Site
 
 ROWS: Rows = [(1, "a"), (2, None)]
 # Statements, and the rows after them or the SQLSTATE of the last one.
@@ -23,30 +23,51 @@ def check(site: Site) -> None:
         site.sql(
             f"CREATE TABLE altered (id int PRIMARY KEY, note text) WITH (shard = {MYSQL_SHARDS[0]})",
             "INSERT INTO altered VALUES (1, 'a'), (2, NULL)")
-        state = None
-        try:
-            site.sql(*(f"ALTER TABLE altered {action}" for action in actions))
-        except SQLFailure as failure:
-            state = failure.state
+        with site.postgres() as session:
+            state = state_of(session, *(f"ALTER TABLE altered {action}" for action in actions))
         found = (state, site.sql("SELECT * FROM altered ORDER BY id"))
         expect(", ".join(actions), found, (wanted, ROWS) if isinstance(wanted, str) else (None, wanted))
         site.sql("DROP TABLE altered")
     check_long_row(site)
+    check_drop_beside_reader(site)
 
 
 def check_long_row(site: Site) -> None:
-    """With all these indexes, InnoDB could not change the row any more. The shard refuses them, and keeps the row."""
+    """With all these indexes, InnoDB could not change the row any more. The shard refuses the last ones, in either dialect."""
     names = [f"c{number}" for number in range(8)]
-    site.sql(
-        f"CREATE TABLE altered ({', '.join(f'{name} varchar(760)' for name in names)}) WITH (shard = {MYSQL_SHARDS[0]})",
-        f"INSERT INTO altered SELECT {', '.join(['text'] * len(names))} FROM repeat('😀', 760) text")
-    site.sql(*(f"CREATE INDEX by_{name} ON altered ({name})" for name in names))
-    is_refused = False
+    for connect, refusal in ((site.postgres, "0A000"), (site.mysql, "1235")):
+        site.sql(
+            f"CREATE TABLE altered ({', '.join(f'{name} varchar(760)' for name in names)}) WITH (shard = {MYSQL_SHARDS[0]})",
+            f"INSERT INTO altered SELECT {', '.join(['text'] * len(names))} FROM repeat('😀', 760) text")
+        with connect() as session:
+            states = [state_of(session, f"CREATE INDEX by_{name} ON altered ({name})") for name in names]
+        built = states.count(None)
+        expect("answers to indexes for a long row", (states[0], states[built:]), (None, [refusal] * max(1, len(names) - built)))
+        expect("indexes that exist", site.sql("SELECT count(*) FROM pg_indexes WHERE tablename = 'altered'"), [(built,)])
+        expect("the row can be changed", site.sql("DELETE FROM altered RETURNING length(c0)"), [(760,)])
+        site.sql("DROP TABLE altered")
+
+
+def check_drop_beside_reader(site: Site) -> None:
+    """MySQL cannot drop a table that an open transaction has read. The shard must go on meanwhile, even under the same name."""
+    creation = f"CREATE TABLE watched (id int PRIMARY KEY) WITH (shard = {MYSQL_SHARDS[0]})"
+    site.sql(creation, "INSERT INTO watched VALUES (1)")
+    with site.direct(site.servers(MYSQL_SHARDS[0])[0]) as reader, site.postgres() as session:
+        reader.run("BEGIN")
+        expect("the reader's rows", reader.run("SELECT id FROM postgres.watched"), [(1,)])
+        for sql in ("DROP TABLE watched", creation, "INSERT INTO watched VALUES (2)"):
+            session.run(sql)
+        expect("the new table's rows", session.run("SELECT id FROM watched"), [(2,)])
+        reader.run("COMMIT")
+        wait_until("the new table gets the name.", lambda: reader.run("SELECT id FROM postgres.watched") == [(2,)], PATIENCE_SECONDS)
+    site.sql("DROP TABLE watched")
+
+
+def state_of(session: Session, *statements: str) -> str | None:
+    """That of the first statement that fails."""
     try:
-        site.sql("ALTER TABLE altered ADD n int")
+        for statement in statements:
+            session.run(statement)
     except SQLFailure as failure:
-        is_refused = "a MySQL shard cannot store this row" in str(failure) and "Drop the index" in str(failure)
-    site.sql(*(f"DROP INDEX by_{name}" for name in names))
-    deleted = site.sql("ALTER TABLE altered ADD n int", "DELETE FROM altered RETURNING length(c0)")
-    expect("indexes for a long row", (is_refused, deleted), (True, [(760,)]))
-    site.sql("DROP TABLE altered")
+        return failure.state
+    return None

@@ -5,7 +5,7 @@ import json
 import random
 import threading
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from decimal import Decimal
 from functools import partial
 from typing import Any
@@ -37,6 +37,7 @@ class Table:
         # By key; None: no row. The last tenth is for inserts.
         self.versions: list[int | None] = [0] * rows + [None] * (rows // 10 + WRITERS)
         self.writes, self.longest_seconds = 0, 0.0
+        self.has_failover = False
         site.sql(
             "CREATE TABLE moving (id bigint PRIMARY KEY, version int NOT NULL, note text, amount numeric(12, 2)) WITH (shard = 1)",
             "CREATE INDEX ON moving (version)")
@@ -46,7 +47,7 @@ class Table:
                 f" FROM generate_series({first}, {min(first + BATCH_ROWS, rows) - 1}) g")
 
     def write(self, number: int, stop: threading.Event) -> None:
-        """Each writer has its own keys. No process fails here, so every write has a known outcome."""
+        """Each writer has its own keys."""
         with self.site.session(number) as session:
             while not stop.is_set():
                 key = random.randrange(number, len(self.versions), WRITERS)
@@ -57,10 +58,23 @@ class Table:
                     self.versions[key] = version
                     self.writes += 1
                 except SQLFailure as failure:
-                    if failure.state != "40001":
+                    if self.has_failover and failure.is_unknown:
+                        self.versions[key] = self.settled(session, key, (self.versions[key], version))
+                    elif failure.state != "40001" and not (self.has_failover and failure.is_rolled_back):
                         raise
                 self.longest_seconds = max(self.longest_seconds, time.monotonic() - began)
                 time.sleep(0.005)
+
+    @staticmethod
+    def settled(session: Session, key: int, possible: tuple[int | None, int | None]) -> int | None:
+        """The row's version after a write whose outcome is unknown."""
+        found: list[int | None] = []
+        def read() -> bool:
+            found[:] = [version for (version,) in session.run(f"SELECT version FROM moving WHERE id = {key} FOR UPDATE")] or [None]
+            return True
+        wait_until(f"row {key} can be read.", read, PATIENCE_SECONDS)
+        expect(f"whether row {key} has one of the versions {possible}", found[0] in possible, True)
+        return found[0]
 
     def change(self, key: int) -> tuple[str, int | None]:
         """A statement, and the row's version after it."""
@@ -77,10 +91,11 @@ class Table:
         for first in range(0, len(self.versions), BATCH_ROWS):
             yield from source.run(f"SELECT * FROM {name} WHERE id >= {first} AND id < {first + BATCH_ROWS}")
 
-    def step(self, what: str, shard: int, *command: str) -> None:
+    def step(self, what: str, shard: int, *command: str, fault: Callable[[threading.Event], None] | None = None) -> None:
         """Runs a command under writes. Afterwards the table must be on this shard, with the writers' rows."""
         self.writes, self.longest_seconds = 0, 0.0
-        with background([partial(self.write, number) for number in range(WRITERS)]) as stop:
+        self.has_failover = fault is not None
+        with background([*(partial(self.write, number) for number in range(WRITERS)), *([fault] if fault else [])]) as stop:
             def await_writes() -> None:
                 before = self.writes
                 wait_until("writes go on.", lambda: stop.is_set() or self.writes > before + 20, PATIENCE_SECONDS)
@@ -101,9 +116,46 @@ class Table:
     def move(self, what: str, shard: int, *options: str) -> None:
         self.step(what, shard, "table", "move", "moving", "--to", str(shard), *options)
 
+    def last_migration(self) -> int:
+        return max((one["id"] for one in json.loads(self.site.kunlog("migration", "list", "--json"))["migrations"]), default=0)
+
     def reverse(self, shard: int) -> None:
-        migrations = json.loads(self.site.kunlog("migration", "list", "--json"))["migrations"]
-        self.step(f"the way back to shard {shard}", shard, "migration", "reverse", str(max(one["id"] for one in migrations)))
+        self.step(f"the way back to shard {shard}", shard, "migration", "reverse", str(self.last_migration()))
+
+    def move_from_replica(self, what: str, source: int, target: int) -> None:
+        """If the source has replicas, they must send the rows."""
+        replicas = self.site.caught_up(source)[1:]
+        def rows_read() -> int:
+            total = 0
+            for replica in replicas:
+                with self.site.direct(replica) as session:
+                    total += int(session.run("SHOW GLOBAL STATUS LIKE 'Handler_read_next'")[0][1])
+            return total
+        before = rows_read()
+        self.move(what, target)
+        if replicas:
+            expect("whether replicas have read most rows", rows_read() - before > len(self.versions) // 2, True)
+
+    def move_through_failover(self, failing: int, target: int) -> None:
+        """The primary of the source or the target is killed once the target has rows."""
+        primary, former, receiver = self.site.servers(failing)[0], self.last_migration(), self.site.servers(target)[0]
+        def kill(stop: threading.Event) -> None:
+            def has_rows() -> bool:
+                with self.site.direct(receiver) as session:
+                    return self.last_migration() > former and bool(session.run("SELECT 1 FROM postgres.moving LIMIT 1"))
+            wait_until("the move begins.", has_rows, PATIENCE_SECONDS)
+            self.site.kill(primary.name, primary.wrapper)
+            stop.wait()
+        self.await_drop(target)
+        self.step(f"to shard {target}, with a failover of shard {failing}", target, "table", "move", "moving", "--to", str(target),
+                  fault=kill)
+        self.site.await_health()
+
+    def await_drop(self, shard: int) -> None:
+        def is_gone() -> bool:
+            with self.site.direct(self.site.servers(shard)[0]) as session:
+                return not session.run("SELECT 1 FROM information_schema.tables WHERE table_name LIKE 'moving%'")
+        wait_until(f"shard {shard} drops its copy.", is_gone, PATIENCE_SECONDS)
 
 
 def check(site: Site, rows: int) -> None:
@@ -111,13 +163,13 @@ def check(site: Site, rows: int) -> None:
     table.move("into MySQL, keeping the source", 3, "--keep-source")
     table.reverse(1)
     table.move("into MySQL", 3)
-    table.move("between MySQL shards", 4)
+    table.move_from_replica("between MySQL shards", 3, 4)
+    if len(site.servers(3)) > 1:
+        table.move_through_failover(4, 3)
+        table.move_through_failover(4, 4)
     table.move("out of MySQL, keeping the source", 2, "--keep-source")
     table.reverse(4)
     table.move("out of MySQL", 1)
     for shard in MYSQL_SHARDS:
-        def is_gone(shard: int = shard) -> bool:
-            with site.direct(site.servers(shard)[0]) as session:
-                return not session.run("SELECT 1 FROM information_schema.tables WHERE table_name LIKE 'moving%'")
-        wait_until(f"shard {shard} drops its copy.", is_gone, PATIENCE_SECONDS)
+        table.await_drop(shard)
     site.sql("DROP TABLE moving")
