@@ -46,6 +46,15 @@ import Testing
         == "Its coordinator has used an id twice: start it anew, so that it takes a new incarnation.")
   }
 
+  @Test func anAbortAlsoStandsForSomeOfItsParticipants() throws {
+    var fixture = try Fixture.cluster(shards: 3)
+    try fixture.append(transaction(1, 1, .abort, shards: [1, 2]))
+    for outcome in [TransactionOutcome.abort, .commit] {
+      #expect(fixture.rejection(transaction(1, 1, outcome, shards: [2])) == nil)
+      #expect(fixture.rejection(transaction(1, 1, outcome, shards: [2, 3]))?.sqlState.rawValue == "42710")
+    }
+  }
+
   @Test func whatWasForgottenIsNeverDecidedAgain() throws {
     var fixture = try Fixture.cluster()
     try fixture.append(transaction(1, 7, .commit))

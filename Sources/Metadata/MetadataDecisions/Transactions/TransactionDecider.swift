@@ -36,7 +36,9 @@ struct TransactionDecider {
       // Whoever aborts definitions left over does not know which shards were written.
       let isGeneral =
         known.outcome == .abort && known.participants.isEmpty || outcome == .abort && participants.isEmpty
-      guard known.participants == participants || isGeneral else {
+      // A participant that has stopped waiting names all shards. The coordinator leaves out those that have not prepared.
+      let isAmongAborted = known.outcome == .abort && Set(participants).isSubset(of: known.participants)
+      guard known.participants == participants || isGeneral || isAmongAborted else {
         throw Rejection(
           .duplicateObject,
           "transaction \(id) was decided for shards \(decision.list(known.participants, \.description)), not for "
