@@ -217,12 +217,17 @@ import Testing
       let (before, node) = (images(), try #require(cluster.nodes[0]))
       var hasFailed = false
       node.onFailure = { _ in hasFailed = true }
-      // Without its folder, the log cannot begin another segment.
-      try FileSystem.rename(log, log + ".away")
-      let writer = Task { try await Self.fill(cluster, client, records: 90) }
+      // The log fails when it misses the file that it has prepared for its next segment.
+      let writer = Task {
+        while !hasFailed {
+          for name in try FileSystem.list(log) where name.hasPrefix("spare-") {
+            try FileSystem.remove(log + "/" + name)
+          }
+          _ = try await client.append([Self.note("more")])
+        }
+      }
       defer { writer.cancel() }
       try await cluster.eventually { hasFailed }
-      try FileSystem.rename(log + ".away", log)
       // The archive is tidied every two seconds.
       try await loopSleep(milliseconds: 2500)
       #expect(images().isSuperset(of: before))
