@@ -372,8 +372,8 @@ package struct TailSender {
   /// Notes that the entry has no more changes.
   package mutating func passed(_ index: UInt64) { upTo = max(upTo, MovePosition(whole: index)) }
 
-  /// Whether there are changes, or the reader should learn how far the log was read.
-  var isWorthSending: Bool { !gathered.isEmpty || upTo.index > sent.index + 256 }
+  /// Whether there are changes, or the reader should learn that an entry has ended, or how far the log was read.
+  var isWorthSending: Bool { !gathered.isEmpty || sent.pieces != .max || upTo.index > sent.index + 256 }
 
   /// The last message, which need not be full.
   package mutating func flush() -> [ArrivedChanges] {
