@@ -1,11 +1,16 @@
 """Changes of a table on a MySQL shard that must look at its rows. Those that fail leave the table as it was."""
 
+import json
+from contextlib import suppress
+
+from kunlog_tools.bench.common import Failure
 from kunlog_tools.streams.site import expect, wait_until
 
 from .sessions import Rows, Session, SQLFailure
 from .site import MYSQL_SHARDS, PATIENCE_SECONDS, Site
 
 ROWS: Rows = [(1, "a"), (2, None)]
+LONG_COLUMNS = [f"c{number}" for number in range(8)]
 # Statements, and the rows after them or the SQLSTATE of the last one.
 CASES: list[tuple[list[str], Rows | str]] = [
     (["ADD n serial"], [(1, "a", 1), (2, None, 2)]),
@@ -29,12 +34,13 @@ def check(site: Site) -> None:
         expect(", ".join(actions), found, (wanted, ROWS) if isinstance(wanted, str) else (None, wanted))
         site.sql("DROP TABLE altered")
     check_long_row(site)
+    check_index_for_kept_copy(site)
     check_drop_beside_reader(site)
 
 
 def check_long_row(site: Site) -> None:
     """With all these indexes, InnoDB could not change the row any more. The shard refuses the last ones, in either dialect."""
-    names = [f"c{number}" for number in range(8)]
+    names = LONG_COLUMNS
     for connect, refusal in ((site.postgres, "0A000"), (site.mysql, "1235")):
         site.sql(
             f"CREATE TABLE altered ({', '.join(f'{name} varchar(760)' for name in names)}) WITH (shard = {MYSQL_SHARDS[0]})",
@@ -46,6 +52,21 @@ def check_long_row(site: Site) -> None:
         expect("indexes that exist", site.sql("SELECT count(*) FROM pg_indexes WHERE tablename = 'altered'"), [(built,)])
         expect("the row can be changed", site.sql("DELETE FROM altered RETURNING length(c0)"), [(760,)])
         site.sql("DROP TABLE altered")
+
+
+def check_index_for_kept_copy(site: Site) -> None:
+    """A table on an SQLite shard gets an index that its kept copy in MySQL cannot have. It must then not go back."""
+    site.sql(
+        f"CREATE TABLE kept (id int PRIMARY KEY, {', '.join(f'{name} varchar(760)' for name in LONG_COLUMNS)})"
+        f" WITH (shard = {MYSQL_SHARDS[0]})",
+        f"INSERT INTO kept SELECT 1, {', '.join(['text'] * len(LONG_COLUMNS))} FROM repeat('😀', 760) text")
+    site.kunlog("table", "move", "kept", "--to", "1", "--keep-source")
+    site.sql(*(f"CREATE INDEX ON kept ({name})" for name in LONG_COLUMNS))
+    migration = max(one["id"] for one in json.loads(site.kunlog("migration", "list", "--json"))["migrations"])
+    with suppress(Failure):
+        site.kunlog("migration", "reverse", str(migration))
+    expect("the table's shard, and its row", (site.shard_of("kept"), site.sql("DELETE FROM kept RETURNING id")), (1, [(1,)]))
+    site.sql("DROP TABLE kept")
 
 
 def check_drop_beside_reader(site: Site) -> None:

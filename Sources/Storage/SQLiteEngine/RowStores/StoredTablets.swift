@@ -160,6 +160,10 @@ package struct StoredTablets {
     let result = await engine.workers.run { [store, maker = engine.maker] in
       Result { () throws(RowStoreFailure) -> [TabletPart: String] in
         if let copy { return try copy.run(store, maker) }
+        // No transaction has tested an index that a move brings from another shard.
+        if case .alter = work, tablet.definition.gainsIndex(over: former) {
+          try store.check(version, under: tablet.definition)
+        }
         try store.redefine(tablet)
         return [:]
       }
@@ -220,9 +224,9 @@ package struct StoredTablets {
       try await engine.job(transaction, connection) { [store] () throws(EngineFailure) in
         let check = try connection.overlaying { () throws(SQLError) in try store.rowCheck(for: definition) }
         // An index can make a row too large, even if the table is not copied for it.
-        let known = store.tablet(tablet)?.definition.indexes.map(\.id) ?? []
-        let gainsIndex = definition.indexes.contains { !known.contains($0.id) }
-        guard gainsIndex || connection.overlays?.main.isComplete == true else { return }
+        guard definition.gainsIndex(over: store.tablet(tablet)) || connection.overlays?.main.isComplete == true else {
+          return
+        }
         let statement = try connection.prepare("SELECT * FROM \(TabletSchema.tableName(tablet))")
         defer { statement.release() }
         while try connection.checked({ () throws(SQLiteError) in try statement.step() }) {
@@ -246,6 +250,25 @@ package struct StoredTablets {
     }
     fork.version = version
     return try await engine.pool.take(.merger, [fork])
+  }
+}
+
+extension TabletRedefinition {
+  fileprivate func gainsIndex(over present: StoredTablet?) -> Bool {
+    let known = present?.definition.indexes.map(\.id) ?? []
+    return indexes.contains { !known.contains($0.id) }
+  }
+}
+
+extension RowStore {
+  /// Throws unless a table with this definition can hold all rows. Blocks.
+  fileprivate func check(_ version: any TableVersion, under definition: TabletRedefinition) throws(RowStoreFailure) {
+    do throws(SQLError) {
+      let (check, rows) = (try rowCheck(for: definition), version.rows(RowSearch()))
+      while let row = try rows.next() { try check(row) }
+    } catch {
+      throw error.sqlState == .featureNotSupported ? .refused(error) : .lost(error)
+    }
   }
 }
 
