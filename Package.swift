@@ -324,8 +324,8 @@ let package = Package(
         target(
           "MySQLStore",
           [
-            "Metadata", "MySQLClient", "MySQLTables", "Replica", "SQLTypes", "StorageEngine", "StorageNode",
-            "TabletSQL", logging,
+            "EventLoop", "Metadata", "MySQLClient", "MySQLTables", "Replica", "SQLTypes", "StorageEngine",
+            "StorageNode", "TabletSQL", logging,
           ],
           optimizedForSize),
         target(

@@ -1,3 +1,5 @@
+import EventLoop
+import Glibc
 import MySQLClient
 import MySQLTables
 import SQLTypes
@@ -11,6 +13,10 @@ package final class StoreConnections: Sendable {
     var idleReaders: [MySQLConnection] = []
     /// Set once they are closed.
     var reason: String?
+  }
+
+  private final class Login: Sendable {
+    let result = Mutex<Result<MySQLConnection, MySQLFailure>?>(nil)
   }
 
   /// READ COMMITTED takes no gap locks. Lists of keys must use their index.
@@ -65,8 +71,23 @@ package final class StoreConnections: Sendable {
     }
   }
 
+  /// A login cannot be interrupted, and takes 10 s if the server is paused. So it runs on a thread that `close` leaves behind.
+  private func logIn() throws(MySQLFailure) -> MySQLConnection {
+    let (login, thread) = (Login(), WorkerThread(name: "login"))
+    thread.post { [address] in
+      let result = Result { () throws(MySQLFailure) in try MySQLConnection(address) }
+      login.result.withLock { $0 = result }
+    }
+    thread.shutdown()
+    while state.withLock({ $0.reason == nil }) {
+      if let result = login.result.withLock({ $0 }) { return try result.get() }
+      usleep(500)
+    }
+    throw MySQLFailure(number: 0, sqlState: "HY000", message: "the login was given up", isConnectionLost: true)
+  }
+
   private func connect() throws(MySQLFailure) -> MySQLConnection {
-    let connection = try MySQLConnection(address)
+    let connection = try logIn()
     state.withLock { state in
       if state.reason == nil { state.all[ObjectIdentifier(connection)] = connection } else { connection.interrupt() }
     }

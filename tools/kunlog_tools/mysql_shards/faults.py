@@ -70,12 +70,12 @@ class Faults:
         """The former primary wakes up with a read waiting for it, and cannot learn of its successor from the meta nodes."""
         metas = ("meta-1", "meta-2", "meta-3")
         with closing(WrapperReads(self.site, self.primary.wrapper, f"probe_{self.shard}")) as reads, ExitStack() as later:
-            expect("the primary serves the read before its pause", reads.is_served(reads.send(PATIENCE_SECONDS)), True)
+            expect("the primary's refusal of a read before its pause", reads.refusal(reads.send(PATIENCE_SECONDS)), None)
             with self.site.paused(self.primary.wrapper, self.primary.name):
                 self.await_write()
                 later.enter_context(self.site.paused(*metas))
                 waiting = reads.send(2)
-            served = [reads.is_served(waiting), reads.is_served(reads.send(1))]
+            served = [reads.refusal(waiting) is None, reads.refusal(reads.send(1)) is None]
         expect(f"reads that the former primary {self.primary.wrapper} has served", served, [False, False])
 
 

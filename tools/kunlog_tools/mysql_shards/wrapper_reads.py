@@ -16,6 +16,9 @@ os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
 import grpc  # type: ignore[import-untyped]  # noqa: E402
 from google.protobuf import descriptor_pb2, message_factory  # type: ignore[import-untyped]  # noqa: E402
 
+# Once a compute node has been fenced, shards refuse requests without an epoch. This one has not ended.
+FUTURE_EPOCH = 1 << 40
+
 
 def messages(site: Site) -> Any:
     """The storage protocol's classes by their names."""
@@ -34,7 +37,7 @@ class WrapperReads:
             "result_columns": 1}
         self.request = classes["kunlog.storage.v1.ExecuteRequest"](
             cluster_id=bytes.fromhex(status["cluster_id"]), shard_id=tablet["shard"], metadata_index=status["metadata_index"],
-            fragments=[fragment], read_only=True)
+            fragments=[fragment], read_only=True, session={"epoch": FUTURE_EPOCH})
         files = [(site.data / "certificates" / name).read_bytes() for name in ("ca.pem", "compute-1.key", "compute-1.pem")]
         address = next(node["address"] for node in status["nodes"] if node["name"] == wrapper)
         self.channel = grpc.secure_channel(address, grpc.ssl_channel_credentials(*files), [("grpc.enable_http_proxy", 0)])
@@ -47,11 +50,13 @@ class WrapperReads:
         return self.execute(self.request, timeout=timeout_seconds)
 
     @staticmethod
-    def is_served(call: Any) -> bool:
+    def refusal(call: Any) -> str | None:
+        """None: the wrapper has served the read."""
         try:
-            return any(answer.rows or answer.all_row_count for answer in call)
-        except grpc.RpcError:
-            return False
+            answers = list(call)
+        except grpc.RpcError as error:
+            return str(error)
+        return None if any(answer.rows or answer.all_row_count for answer in answers) else str(answers)
 
     def close(self) -> None:
         self.channel.close()

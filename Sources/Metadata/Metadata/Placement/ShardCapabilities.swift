@@ -24,11 +24,13 @@ package struct ShardCapabilities: Sendable, Hashable {
   package let isBackedUp: Bool
 
   package static let sqlite = ShardCapabilities(
-    kindName: "SQLite", holdsEveryTable: true, holdsCopies: true, holdsPieces: true, searchesOnce: true, altersOnline: true,
+    kindName: "SQLite", holdsEveryTable: true, holdsCopies: true, holdsPieces: true, searchesOnce: true,
+    altersOnline: true,
     isBalanced: true,
     hasRaftGroup: true, hasReadableFollowers: true, streamsChanges: true, isBackedUp: true)
   package static let mysql = ShardCapabilities(
-    kindName: "MySQL", holdsEveryTable: false, holdsCopies: false, holdsPieces: false, searchesOnce: false, altersOnline: false,
+    kindName: "MySQL", holdsEveryTable: false, holdsCopies: false, holdsPieces: false, searchesOnce: false,
+    altersOnline: false,
     isBalanced: false,
     hasRaftGroup: false, hasReadableFollowers: false, streamsChanges: false, isBackedUp: false)
 }
