@@ -80,7 +80,8 @@ def check_drop_beside_reader(site: Site) -> None:
             session.run(sql)
         expect("the new table's rows", session.run("SELECT id FROM watched"), [(2,)])
         reader.run("COMMIT")
-        wait_until("the new table gets the name.", lambda: reader.run("SELECT id FROM postgres.watched") == [(2,)], PATIENCE_SECONDS)
+        wait_until(
+            "the new table gets the name.", lambda: reader.run("SELECT id FROM postgres.watched") == [(2,)], PATIENCE_SECONDS)
     site.sql("DROP TABLE watched")
 
 
