@@ -321,11 +321,13 @@ let package = Package(
             "WireFormat",
             logging, protobuf,
           ]),
+        target("MySQLBinlog", ["CZlib", "CZstd", "MySQLClient", "StreamFormats"], optimizedForSize),
         target(
           "MySQLStore",
           [
-            "EventLoop", "Metadata", "MySQLClient", "MySQLTables", "Replica", "SQLTypes", "StorageEngine",
-            "StorageNode", "TabletSQL", logging,
+            "EventLoop", "Metadata", "MySQLBinlog", "MySQLClient", "MySQLTables", "Replica", "SQLTypes",
+            "StorageEngine",
+            "StorageNode", "StreamFormats", "TabletSQL", logging,
           ],
           optimizedForSize),
         target(
@@ -627,7 +629,7 @@ let package = Package(
         target(
           "Imports",
           [
-            "CLibPQ", "CZlib", "CZstd", "EventLoop", "Metadata", "MetadataClient", "Metrics", "MySQLClient",
+            "CLibPQ", "EventLoop", "Metadata", "MetadataClient", "Metrics", "MySQLBinlog", "MySQLClient",
             "MySQLParser", "MySQLValues", "OperationsWire", "SQLParser", "SQLTree",
             "ProtocolOperations", "RPC",
             "SQLTypes", "StreamFormats",

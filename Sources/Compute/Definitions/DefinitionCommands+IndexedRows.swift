@@ -17,7 +17,7 @@ extension DefinitionCommands {
   /// - Throws: the error of an expression; 23505 if two rows agree in the whole key of a unique index; 23P01 if they
   ///   violate an exclusion constraint.
   func checkRows(for draft: IndexDraft, in table: TableDefinition, _ scope: StatementScope) async throws(SQLError) {
-    guard draft.mayRefuseRows, !session.catalogWriter.isNew(table.id) else { return }
+    guard draft.mayFailOnRows, !session.catalogWriter.isNew(table.id) else { return }
     let (parts, rows) = (draft.parts, (table.partitioning == nil ? "ONLY " : "") + session.image.sqlName(of: table))
     let trial = IndexTrial(table: table, parts: parts, options: draft.options, image: session.image)
     if draft.hasExpressions {
@@ -35,7 +35,7 @@ extension DefinitionCommands {
 
 extension IndexDraft {
   fileprivate var hasExpressions: Bool { options.condition != nil || parts.contains { $0.expression != nil } }
-  var mayRefuseRows: Bool { isUnique || hasExpressions }
+  var mayFailOnRows: Bool { isUnique || hasExpressions }
   /// Whether it may refuse rows for another reason than an error in an `IndexValue`.
   var needsTrialBeforeFill: Bool {
     isUnique || (parts.map(\.expression) + [options.condition]).contains { $0?.isComputed == false }

@@ -145,7 +145,7 @@ extension DefinitionCommands {
       return found.rowCount > 0 ? Array(found[0]).first?.integerValue : nil
     }
     var undo = SchemaChangeUndo()
-    for case .indexCreated(let index) in events where draft.mayRefuseRows && index.tableID == table.id {
+    for case .indexCreated(let index) in events where draft.mayFailOnRows && index.tableID == table.id {
       undo.indexes = [index.name]
     }
     let run = SchemaChangeRun(session, table.id, text: text, scope)

@@ -104,8 +104,11 @@ extension Replica {
   /// Whether it has started and not ended.
   package var isRunning: Bool { log != nil }
 
-  /// The first entry from which `entries` can return all, including archived ones; `.max` unless the replica runs.
-  package var historyFirstIndex: UInt64 { log?.historyFirstIndex ?? .max }
+  /// The first entry from which `entries` can return all, including archived ones.
+  package func historyFirstIndex() throws(ReplicaError) -> UInt64 {
+    guard let log else { throw endedError }
+    return log.historyFirstIndex
+  }
 
   var endedError: ReplicaError {
     if case .ended(let error) = state { return error }

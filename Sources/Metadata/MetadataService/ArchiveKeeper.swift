@@ -117,7 +117,7 @@ final class ArchiveKeeper {
   private func chronicle(through last: UInt64) async {
     defer { chronicled = max(chronicled, last) }
     do {
-      while let replica, case let next = max(chronicled + 1, replica.historyFirstIndex), next <= last {
+      while let replica, case let next = max(chronicled + 1, try replica.historyFirstIndex()), next <= last {
         let entries = try await replica.entries(from: next, limitBytes: 1 << 20, readsArchive: true)
         try await worker.run { [configuration] in try configuration.chronicle.add(entries) }
         chronicled = entries.last?.index ?? last
@@ -161,7 +161,7 @@ final class ArchiveKeeper {
     guard let replica = runningReplica else { return }
     replica.archiveChanged(found: outcome.segments, removed: outcome.removed)
     // Files in an unreadable folder still exist.
-    if problem == nil { replica.machine.images?.prune(before: replica.historyFirstIndex) }
+    if problem == nil, let first = try? replica.historyFirstIndex() { replica.machine.images?.prune(before: first) }
   }
 
   // MARK: - On the thread

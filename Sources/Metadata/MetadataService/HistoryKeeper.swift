@@ -96,7 +96,7 @@ final class HistoryKeeper {
   }
 
   private func begin() async throws {
-    let (first, fresh) = (replica.historyFirstIndex, Holder())
+    let (first, fresh) = (try replica.historyFirstIndex(), Holder())
     // A whole history names its objects by itself.
     let image = first > 1 ? replica.machine.image : Image()
     try await worker.run { fresh.index = HistoryIndex(image) }
@@ -141,7 +141,7 @@ final class HistoryKeeper {
     send: @LoopActor (Response) async throws -> Void
   ) async throws {
     try await catchUp()
-    let (holder, image, first) = (holder, replica.machine.image, replica.historyFirstIndex)
+    let (holder, image, first) = (holder, replica.machine.image, try replica.historyFirstIndex())
     let (head, candidates) = try await worker.run { holder.index.plan(query, present: image) }
     try await send(
       .with {

@@ -52,8 +52,8 @@ final class PastImages {
 
   /// From this index on, the image at any record can be computed here.
   var firstIndex: UInt64 {
-    let firstEntry = replica.historyFirstIndex
-    return bases.last { reaches(from: $0, firstEntry) }?.index ?? replica.machine.image.index
+    let firstEntry = try? replica.historyFirstIndex()
+    return firstEntry.flatMap { first in bases.last { reaches(from: $0, first) } }?.index ?? replica.machine.image.index
   }
 
   /// The image at a moment, which must not be in the future.
@@ -61,8 +61,10 @@ final class PastImages {
     if let image = try await present(at: moment) { return image }
     try await begin()
     defer { end() }
-    let firstEntry = replica.historyFirstIndex
-    for base in candidates(for: moment) where reaches(from: base, firstEntry) || moment == .index(base.index) {
+    let firstEntry: UInt64
+    do { firstEntry = try replica.historyFirstIndex() } catch { throw RPCError(error) }
+    for base in candidates(for: moment, firstEntry)
+    where reaches(from: base, firstEntry) || moment == .index(base.index) {
       guard let image = await load(base) else { continue }
       guard let index = try await index(of: moment, from: image) else { break }
       let fold = ImageFold(image, through: index)
@@ -140,8 +142,7 @@ final class PastImages {
   private func isBefore(_ base: Base, _ time: Int64) -> Bool { base.latestTimeMicroseconds.map { $0 <= time } ?? false }
 
   /// States known to be before the time, the latest first; then the others, the oldest first.
-  private func candidates(before time: Int64) -> [Base] {
-    let firstEntry = replica.historyFirstIndex
+  private func candidates(before time: Int64, _ firstEntry: UInt64) -> [Base] {
     let bases = bases.filter { reaches(from: $0, firstEntry) }
     return bases.filter { isBefore($0, time) } + bases.filter { !isBefore($0, time) }.reversed()
   }
@@ -150,10 +151,10 @@ final class PastImages {
   private func reaches(from base: Base, _ firstEntry: UInt64) -> Bool { base.index + 1 >= firstEntry }
 
   /// States at or before the moment, the best first.
-  private func candidates(for moment: Moment) -> [Base] {
+  private func candidates(for moment: Moment, _ firstEntry: UInt64) -> [Base] {
     switch moment {
     case .index(let index): return bases.filter { $0.index <= index }
-    case .time(let time): return candidates(before: time)
+    case .time(let time): return candidates(before: time, firstEntry)
     }
   }
 

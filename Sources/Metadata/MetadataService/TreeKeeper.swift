@@ -225,7 +225,8 @@ final class TreeKeeper {
 
   /// Whether archive and log have every record, so that the file can be rebuilt from the first one.
   private var hasWholeHistory: Bool {
-    replica.map { $0.historyFirstIndex <= $0.machine.image.tree.firstIndex } ?? false
+    guard let replica, let first = try? replica.historyFirstIndex() else { return false }
+    return first <= replica.machine.image.tree.firstIndex
   }
 
   private func wantRebuild() {

@@ -31,6 +31,8 @@ package struct KeeperPolicy: Sendable {
   package var server: ServerFacts
   package var service = Service.idle
   package var source: Source?
+  /// `replication` was confirmed by the meta leader after the look at the server.
+  package var isMetadataCurrent = false
   /// No earlier primary can still serve reads.
   package var haveLeasesEnded = false
   /// The term is young enough for a wished successor to wait for the former primary's last transactions.
@@ -149,9 +151,7 @@ package struct KeeperPolicy: Sendable {
     guard let channel = server.channel else {
       guard server.committing.count == 0 else { return .wait(.detached, problem: "a commit has not ended yet") }
       if server.content == .pristine, server.executed.count > 0 { return .change(.resetGTIDs) }
-      var fenced = promise
-      fenced.isFenced = true
-      return .record(fenced)
+      return recordDetachment(promise)
     }
     if channel.isReceiving { return awaitHandover(channel) ?? .change(.stopReceiving) }
     guard promise.canVote else { return .change(.forgetSource) }
@@ -165,6 +165,20 @@ package struct KeeperPolicy: Sendable {
     // Until the applier has opened the relay log, an empty set of received transactions proves nothing.
     guard channel.isApplying else { return .change(.startApplying) }
     return server.executed.contains(channel.received) ? .change(.forgetSource) : .wait(.replica)
+  }
+
+  /// A server goes on acknowledging while its wrapper misses elections. If its source has been rebuilt and elected again
+  /// meanwhile, their GTIDs may name different transactions. Only a clone then shows what it has acknowledged.
+  private func recordDetachment(_ promise: Promise) -> KeeperStep {
+    var fenced = promise
+    // Otherwise its source has voted in each of these elections, and so has lost nothing.
+    if replication.quorum <= replication.servers.count - 2 {
+      guard isMetadataCurrent else { return .readMetadata }
+      let lastElection = replication.term - (replication.primary == nil ? 1 : 0)
+      if promise.canVote, lastElection >= promise.fencedTerm + 2 { fenced = promise.with(.newcomer) }
+    }
+    (fenced.isFenced, fenced.fencedTerm) = (true, promise.term)
+    return .record(fenced)
   }
 
   /// In a switchover the successor detaches last, so that it has the former primary's unacknowledged transactions too.

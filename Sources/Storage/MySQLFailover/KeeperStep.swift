@@ -10,6 +10,8 @@ package enum KeeperStep: Sendable, Equatable {
   case record(Promise)
   /// Looks at another server, and decides again.
   case inspect(MySQLReplication.Server)
+  /// Catches up with the metadata log, and decides again.
+  case readMetadata
   case lead
   case resign
   /// Changes the server.

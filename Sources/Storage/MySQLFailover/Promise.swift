@@ -19,6 +19,8 @@ package struct Promise: Sendable, Equatable {
   package var standing: Standing
   /// The server has been detached in this term. So its source, if it has one, is this term's primary.
   package var isFenced = false
+  /// The last term in which it was detached.
+  package var fencedTerm: UInt64
   /// This server has voted in this term. No other may lead in it.
   package var hasVoted = false
   /// As in the metadata, which may be older after a restart.
@@ -26,6 +28,7 @@ package struct Promise: Sendable, Equatable {
 
   package init(term: UInt64, server: ServerUUID, standing: Standing, hasHadPrimary: Bool) {
     (self.term, self.server, self.standing, self.hasHadPrimary) = (term, server, standing, hasHadPrimary)
+    fencedTerm = term
   }
 
   package var canVote: Bool { standing == .founder || standing == .member }
@@ -54,6 +57,7 @@ extension Promise {
       server \(server)
       standing \(name)
       fenced \(isFenced)
+      fenced-term \(fencedTerm)
       voted \(hasVoted)
       had-primary \(hasHadPrimary)
 
@@ -75,6 +79,8 @@ extension Promise {
     guard let standing = plain[name] ?? Self.rebuilding(name) else { return nil }
     self.init(term: term, server: server, standing: standing, hasHadPrimary: hasHadPrimary)
     (self.isFenced, self.hasVoted) = (isFenced, hasVoted)
+    // Earlier versions did not write it.
+    fencedTerm = fields["fenced-term"].flatMap { UInt64($0) } ?? term
   }
 
   private static func rebuilding(_ text: String) -> Standing? {

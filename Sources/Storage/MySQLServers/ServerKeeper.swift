@@ -24,6 +24,7 @@ package final class ServerKeeper {
   private let node: NodeID
   private let path: String
   private let definition: @LoopActor () -> ShardDefinition?
+  private let catchUp: @LoopActor () async throws -> Void
   private let link: ServerLink
   private let service: ServiceRunner
   private let worker = WorkerThread(name: "keeper")
@@ -41,12 +42,14 @@ package final class ServerKeeper {
   private var lastRebuild: UInt64?
   private var lastAttempt: (step: KeeperStep, time: UInt64, repeats: Int)?
 
+  /// - Parameter catchUp: returns once `definition` is as current as the meta leader's.
   package init(
     _ address: MySQLAddress, cluster: ClusterID, shard: ShardID, node: NodeID, directory: String,
-    service: any PrimaryService, definition: @escaping @LoopActor () -> ShardDefinition?
+    service: any PrimaryService, definition: @escaping @LoopActor () -> ShardDefinition?,
+    catchUp: @escaping @LoopActor () async throws -> Void
   ) {
     (self.address, self.cluster, self.shard, self.node, self.definition) = (address, cluster, shard, node, definition)
-    (path, link) = (Self.path(in: directory), ServerLink(address))
+    (path, link, self.catchUp) = (Self.path(in: directory), ServerLink(address), catchUp)
     self.service = ServiceRunner(service) { [wakeUp] in wakeUp.wake() }
   }
 
@@ -176,6 +179,11 @@ package final class ServerKeeper {
         informed.source = try await worker.run { [link] in link.inspect(source, termsFrom: term) }
         answered = Self.now
         return seen.replication == policy.replication ? await take(informed) : 0
+      case .readMetadata:
+        try await catchUp()
+        var informed = policy
+        informed.isMetadataCurrent = true
+        return definition()?.mysql == policy.replication ? await take(informed) : 0
       case .lead:
         service.lead(term: policy.replication.term, acknowledgements: policy.acknowledgements)
       case .resign: await service.resign()

@@ -73,6 +73,13 @@ struct LogTables {
     return leadership
   }
 
+  /// Adds what earlier versions did not create. They ignore it, so the format is the same.
+  func addMissingTables() throws(MySQLFailure) {
+    if try connection.rows("SHOW TABLES FROM _kunlog LIKE 'bookmarks'").isEmpty {
+      try connection.run(BinlogHistory.creation)
+    }
+  }
+
   // MARK: Entries
 
   static let insertion = RowWriter.Statement(start: "INSERT INTO _kunlog.log VALUES ")
@@ -115,21 +122,22 @@ struct LogTables {
     return entries
   }
 
-  /// Deletes the entries before the index, and the marks of the branches that they have prepared.
+  /// Deletes the entries before the index, the marks of the branches that they have prepared, and useless bookmarks.
   func trim(before index: UInt64) throws(MySQLFailure) {
     // The binlog need not have the entries once more.
     try connection.run("SET SESSION binlog_row_image = 'MINIMAL'")
     defer { _ = try? connection.run("SET SESSION binlog_row_image = DEFAULT") }
     for table in ["log", "branches"] {
-      // A DELETE by range would wait for the locks of prepared branches beyond it.
-      while case let positions = try connection.rows(
-        "SELECT position FROM _kunlog.\(table) WHERE position < \(index) LIMIT 500"),
-        !positions.isEmpty
-      {
-        let list = positions.compactMap { $0[0] }.joined(separator: ", ")
-        let deletion = RowWriter.Statement.deletion(from: "_kunlog.\(table)", key: "position")
-        try connection.run(deletion.start + list + deletion.end)
-      }
+      try delete(from: table, "SELECT position FROM _kunlog.\(table) WHERE position < \(index) LIMIT 500")
+    }
+    try delete(from: "bookmarks", BinlogHistory.purgedBookmarks)
+  }
+
+  /// Repeats the query until it finds nothing. A DELETE by range would wait for the locks of prepared branches beyond it.
+  private func delete(from table: String, _ query: String) throws(MySQLFailure) {
+    let deletion = RowWriter.Statement.deletion(from: "_kunlog.\(table)", key: "position")
+    while case let positions = try connection.rows(query), !positions.isEmpty {
+      try connection.run(deletion.start + positions.compactMap { $0[0] }.joined(separator: ", ") + deletion.end)
     }
   }
 

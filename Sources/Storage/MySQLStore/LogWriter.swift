@@ -1,3 +1,4 @@
+import EventLoop
 import Metadata
 import MySQLClient
 import Replica
@@ -24,12 +25,15 @@ package final class LogWriter: @unchecked Sendable {
 
   /// Distinguishes Kunlog's XIDs from those of other programs.
   private static let qualifier = "kunlog"
+  /// A reader of the binlog has to skip the writes of at most this time.
+  private static let bookmarkNanoseconds: UInt64 = 10_000_000_000
 
   private let session: AcknowledgedSession
   private let store: MySQLRowStore
   private var connections: StoreConnections { store.connections }
   /// The prepared branches, by the text of their transactions' ids.
   private var branches: Set<String>
+  private var nextBookmark: UInt64 = 0
 
   init(_ session: AcknowledgedSession, _ store: MySQLRowStore) throws(MySQLFailure) {
     (self.session, self.store) = (session, store)
@@ -52,6 +56,10 @@ package final class LogWriter: @unchecked Sendable {
     guard !taken.isEmpty else {
       try run("ROLLBACK")
       return refusals
+    }
+    if Loop.now >= nextBookmark {
+      try run(BinlogHistory.bookmark(after: entries[0].logged.index - 1))
+      nextBookmark = Loop.now + Self.bookmarkNanoseconds
     }
     var finished: Set<GlobalTransactionID> = []
     for entry in taken {

@@ -9,6 +9,7 @@ package final class PrimaryStore: Sendable {
 
   package let rows: MySQLRowStore
   package let writer: LogWriter
+  package let history: BinlogHistory
   /// Counts the periods of all leaders of the shard. Entries have it as their term.
   package let leadership: UInt64
   /// What it has found on the server.
@@ -29,6 +30,8 @@ package final class PrimaryStore: Sendable {
     let tables = LogTables(log.connection, connections)
     leadership = try tables.beginLeadership(of: shard, in: cluster, term: term)
     try log.commit()
+    try tables.addMissingTables()
+    history = BinlogHistory(connections)
     rows = try MySQLRowStore(connections, sessions: sessions, shard: shard, leadership: leadership)
     writer = try LogWriter(log, rows)
     checkpoint = try tables.checkpoint()

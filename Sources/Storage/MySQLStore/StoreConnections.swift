@@ -108,6 +108,21 @@ package final class StoreConnections: Sendable {
     return connection
   }
 
+  /// A connection whose loss concerns only its user. It is closed when it is released.
+  final class Separate {
+    let value: MySQLConnection
+    private let owner: StoreConnections
+
+    fileprivate init(_ value: MySQLConnection, of owner: StoreConnections) { (self.value, self.owner) = (value, owner) }
+
+    deinit {
+      value.interrupt()
+      owner.state.withLock { [id = ObjectIdentifier(value)] in $0.all[id] = nil }
+    }
+  }
+
+  func separate() throws(MySQLFailure) -> Separate { Separate(try connect(), of: self) }
+
   /// Lends a connection for one query.
   func reading<Value>(_ body: (MySQLConnection) throws(MySQLFailure) -> Value) throws(RowStoreFailure) -> Value {
     let (idle, reason) = state.withLock { ($0.idleReaders.popLast(), $0.reason) }

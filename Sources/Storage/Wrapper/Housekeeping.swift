@@ -12,7 +12,7 @@ final class Housekeeping {
   private static let lookMilliseconds = 250
   private static let dropNanoseconds: UInt64 = 3_000_000_000
   private static let trimNanoseconds: UInt64 = 10_000_000_000
-  /// Moves learn of a position in the log a moment before the metadata log says that they need it.
+  /// Readers that are further behind get their entries from the binlog.
   private static let keptNanoseconds: UInt64 = 60_000_000_000
 
   private let store: PrimaryStore
@@ -22,7 +22,7 @@ final class Housekeeping {
   private let thread = WorkerThread(name: "housekeeping")
   private var timer: LoopTimer?
   private var isWorking = false
-  /// The log's first entry.
+  /// The first entry of `_kunlog.log`.
   private(set) var firstIndex: UInt64
   /// What the log had, and what was still needed of it, at earlier times.
   private var samples: [(time: UInt64, applied: UInt64, needed: UInt64)] = []
@@ -87,6 +87,7 @@ final class Housekeeping {
   private func trimAndMeasure() async throws {
     let (now, applied) = (Loop.now, machine.appliedIndex)
     nextTrim = now + Self.trimNanoseconds
+    store.history.closeIdleCursors()
     if samples.last?.applied != applied { try await thread.run { [store] in try store.rows.measure() } }
     if samples.last?.applied != applied || samples.last?.needed != machine.firstNeededIndex {
       samples.append((now, machine.appliedIndex, machine.firstNeededIndex))

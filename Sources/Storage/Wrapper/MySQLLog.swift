@@ -199,14 +199,26 @@ final class MySQLLog: ShardLog, PrimaryService {
   func entries(from index: UInt64, limitBytes: Int, readsArchive: Bool) async throws(ReplicaError) -> [CommittedEntry] {
     guard let serving else { throw notLeader }
     guard case let (first, last) = (max(1, index), appliedIndex), first <= last else { return [] }
-    let entries = try? await reader.run { [store = serving.leadership.store] in
-      try store.entries(in: first...last, limitBytes: limitBytes)
+    let store = serving.leadership.store
+    if first >= serving.housekeeping.firstIndex {
+      let entries = try await read { try store.entries(in: first...last, limitBytes: limitBytes) }
+      // The table may have been trimmed meanwhile.
+      if first >= serving.housekeeping.firstIndex { return entries }
     }
-    guard first >= serving.housekeeping.firstIndex else {
+    guard let entries = try await read({ try store.history.entries(in: first...last, limitBytes: limitBytes) }) else {
       throw .compacted(firstIndex: serving.housekeeping.firstIndex)
     }
-    guard let entries else { throw .lostLeadership }
     return entries
+  }
+
+  private func read<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws(ReplicaError) -> Value
+  {
+    do { return try await reader.run(body) } catch RowStoreFailure.lost {
+      throw .lostLeadership
+    } catch {
+      throw isLeading
+        ? .failed("cannot read the shard's log: \((error as? RowStoreFailure)?.error ?? error)") : .lostLeadership
+    }
   }
 
   /// No replication slot reads this log.

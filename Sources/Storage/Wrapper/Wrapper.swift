@@ -16,19 +16,19 @@ package final class Wrapper {
   private let server: MySQLAddress
   private let engine: SQLiteEngine
   private let feed: any MetadataFeed
-  private let caughtUp: @LoopActor () async -> Void
+  private let catchUp: @LoopActor () async throws -> Void
   private var parts: (log: MySQLLog, keeper: ServerKeeper)?
   private var starting: Task<Void, Never>?
 
-  /// - Parameter caughtUp: returns once the feed has caught up with the meta leader.
+  /// - Parameter catchUp: returns once the feed has caught up with the meta leader.
   package init(
     _ configuration: StorageNodeConfiguration, server: MySQLAddress, engine: SQLiteEngineConfiguration,
     feed: any MetadataFeed,
-    caughtUp: @escaping @LoopActor () async -> Void
+    catchUp: @escaping @LoopActor () async throws -> Void
   ) {
     var settings = engine
     (settings.hasRowStore, settings.workers) = (true, Self.workers)
-    (self.server, self.engine, self.feed, self.caughtUp) = (server, SQLiteEngine(settings), feed, caughtUp)
+    (self.server, self.engine, self.feed, self.catchUp) = (server, SQLiteEngine(settings), feed, catchUp)
     node = StorageNode(configuration, engine: self.engine, feed: feed)
   }
 
@@ -40,8 +40,8 @@ package final class Wrapper {
       let log = MySQLLog(configuration, server, machine, engine, feed)
       let keeper = ServerKeeper(
         server, cluster: configuration.clusterID, shard: configuration.shardID, node: configuration.nodeID,
-        directory: configuration.dataDirectory, service: log
-      ) { [feed] in feed.image.shards[configuration.shardID] }
+        directory: configuration.dataDirectory, service: log,
+        definition: { [feed] in feed.image.shards[configuration.shardID] }, catchUp: catchUp)
       parts = (log, keeper)
       return log
     }
@@ -49,7 +49,10 @@ package final class Wrapper {
     try await engine.discard()
     starting = Task {
       // Without its promise, it must not act on metadata that is older than what it may have promised.
-      if !ServerKeeper.hasPromise(in: configuration.dataDirectory) { await caughtUp() }
+      while !ServerKeeper.hasPromise(in: configuration.dataDirectory), !Task.isCancelled, (try? await catchUp()) == nil
+      {
+        try? await loopSleep(milliseconds: 200)
+      }
       guard !Task.isCancelled else { return }
       do { try parts?.keeper.start() } catch { node.onFailure?("\(error)") }
       feed.observe { [weak self] in self?.metadataChanged() }

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLBinlog
 import MySQLValues
 import SQLTree
 import SQLTypes
@@ -20,8 +21,7 @@ final class BinlogFeed: ChangeFeed {
   private let judge: StatementJudge
   /// Read when a write comes as a statement, and forgotten at each definition.
   private var indirectWriters: Set<String>?
-  private let inflater = BinlogInflater()
-  private var decoder: BinlogDecoder
+  private let binlog: BinlogStream
   private let characterSets = CharacterSets()
   private let server: UInt64?
   /// What ends before it has been applied already.
@@ -60,31 +60,18 @@ final class BinlogFeed: ChangeFeed {
         "\(address.text) is no longer the server with server_id \(former), and the import has no GTIDs", .copyAgain)
     }
     (source, bookmarkName) = (database, plan.ownName)
-    let checksum = try database.text("SELECT @@global.binlog_checksum")
-    decoder = BinlogDecoder(
-      database: naming[0],
-      tables: Dictionary(
-        tables.map { ($0.name, $0.columns.map(\.binlogColumn)) } + [
-          (plan.ownName, Array(repeating: BinlogColumn(), count: 3))
-        ]
-      ) { first, _ in first },
-      hasChecksums: checksum != "NONE")
+    let columns = tables.map { ($0.name, $0.columns.map(\.binlogColumn)) }
+    let bookmark = (plan.ownName, Array(repeating: BinlogColumn(), count: 3))
     connection = try MySQLImportConnection(address, database.sockets, silenceSeconds: 30)
-    // The heartbeat is in nanoseconds. The capability asks MariaDB for its own events.
-    let settings = ["master", "source"].map {
-      "@\($0)_binlog_checksum = '\(checksum)', @\($0)_heartbeat_period = 20000000, "
-    }
-    try connection.run(Array("SET \(settings.joined())@mariadb_slave_capability = 4, net_write_timeout = 3600".utf8))
-    let reader = UInt32.random(in: 1 << 30..<1 << 31)
-    if let gtids {
-      try connection.run(Array("SET @slave_connect_state = '\(gtids.text)'".utf8))
-      try connection.request(BinlogRequest(after: gtids, reader: reader))
-    } else {
-      let (base, number) = (try database.binlogStatus().file.split(separator: ".").dropLast(), "\(start.restart >> 32)")
-      let file = base.joined(separator: ".") + "." + String(repeating: "0", count: max(0, 6 - number.count)) + number
-      try connection.request(
-        BinlogRequest(file: file, offset: UInt32(truncatingIfNeeded: start.restart), reader: reader))
-    }
+    binlog = try connection.binlog(
+      from: gtids.map { .after($0) } ?? Self.start(at: start.restart, in: database), database: naming[0],
+      tables: Dictionary(columns + [bookmark]) { first, _ in first })
+  }
+
+  private static func start(at position: UInt64, in database: MySQLDatabase) throws -> BinlogStream.Start {
+    let (base, number) = (try database.binlogStatus().file.split(separator: ".").dropLast(), "\(position >> 32)")
+    let file = base.joined(separator: ".") + "." + String(repeating: "0", count: max(0, 6 - number.count)) + number
+    return .file(file, offset: UInt32(truncatingIfNeeded: position))
   }
 
   /// The server does not keep its binlog for readers.
@@ -96,12 +83,7 @@ final class BinlogFeed: ChangeFeed {
       committed = nil
       if let item = items.popFirst() { return item }
       if begun == nil, position >= limit { return reached }
-      let (event, next): (BinlogEvent, UInt64)
-      do { (event, next) = try decoder.decode(inflater.next(from: connection.nextEvent)) } catch let error
-        as FormatError
-      {
-        throw ImportFailure("\(address.text): \(error)", .copyAgain)
-      }
+      let (event, next) = try connection.nextEvent(of: binlog)
       let before = position
       if next > 0 { position = max(position, position & ~0xFFFF_FFFF | next) }
       // A heartbeat also tells how far the server has skipped.
@@ -121,13 +103,13 @@ final class BinlogFeed: ChangeFeed {
   }
 
   /// Whether the last event has not been applied before.
-  private var isNew: Bool { position > applied && decoder.gtid.flatMap { replayed?.contains($0) } != true }
+  private var isNew: Bool { position > applied && binlog.decoder.gtid.flatMap { replayed?.contains($0) } != true }
 
   private func end(with event: BinlogEvent) {
     switch event {
     case .commit, .prepare, .statement:
       // After a transaction without a name, only the position is left.
-      if let id = decoder.gtid { gtids?.insert(id) } else { gtids = nil }
+      if let id = binlog.decoder.gtid { gtids?.insert(id) } else { gtids = nil }
       if let wanted = replayed, gtids?.contains(wanted) != false { replayed = nil }
     default: break
     }
@@ -191,7 +173,7 @@ final class BinlogFeed: ChangeFeed {
           + PasswordMask.recorded(String(text.prefix(200))), .copyAgain)
     }
     let mode: MySQLMode = [
-      decoder.quoting.isANSI ? .ansiQuotes : [], decoder.quoting.hasEscapes ? [] : .noBackslashEscapes,
+      binlog.decoder.quoting.isANSI ? .ansiQuotes : [], binlog.decoder.quoting.hasEscapes ? [] : .noBackslashEscapes,
     ]
     switch judge.verdict(on: text, in: database, mode: mode) {
     case .savepoint(let name): open.setSavepoint(name)

@@ -1,3 +1,4 @@
+import MySQLBinlog
 import MySQLClient
 import StreamFormats
 
@@ -35,12 +36,13 @@ final class MySQLImportConnection {
       || ["08", "40"].contains { error.sqlState.hasPrefix($0) }
     guard error != .noTLS else { return ImportFailure("\(server) offers no TLS") }
     guard number != 1412 else { return ImportFailure("it was altered or truncated after the snapshot began", .retry) }
-    guard number != 1236 || text.lowercased().contains("same server_") else {
+    guard number != BinlogStream.refusal || text.lowercased().contains("same server_") else {
       return ImportFailure(
         "\(server) no longer has the binlog that the import needs; let it keep binlogs for longer (\(text))",
         .copyAgain)
     }
-    return ImportFailure("\(server): \(error)", passes || number == 1236 ? .retry : .resume).caused(by: causes[number])
+    return ImportFailure("\(server): \(error)", passes || number == BinlogStream.refusal ? .retry : .resume).caused(
+      by: causes[number])
   }
 
   var warningCount: Int { connection.warningCount }
@@ -69,19 +71,19 @@ final class MySQLImportConnection {
     do { try connection.awaitResults() } catch { throw Self.failure(error, of: server) }
   }
 
-  /// From now on the server sends its binlog. The library cannot ask MySQL by GTIDs, so it only sends the command.
-  func request(_ request: BinlogRequest) throws {
-    do { try connection.send(command: request.command, body: request.body) } catch {
+  /// From now on the server sends its binlog.
+  func binlog(from start: BinlogStream.Start, database: String, tables: [String: [BinlogColumn]]) throws -> BinlogStream
+  {
+    do { return try BinlogStream(connection, from: start, database: database, tables: tables) } catch {
       throw Self.failure(error, of: server)
     }
   }
 
-  func nextEvent() throws -> [UInt8] {
-    let packet: UnsafeRawBufferPointer
-    do { packet = try connection.nextPacket() } catch { throw Self.failure(error, of: server) }
-    guard packet.count > 8, packet[0] == 0 else {
-      throw ImportFailure("\(server) has ended the binlog's stream", .retry)
+  func nextEvent(of binlog: BinlogStream) throws -> (event: BinlogEvent, next: UInt64) {
+    do { return try binlog.next() } catch let error as MySQLFailure {
+      throw Self.failure(error, of: server)
+    } catch {
+      throw ImportFailure("\(server): \(error)", .copyAgain)
     }
-    return Array(packet.dropFirst())
   }
 }

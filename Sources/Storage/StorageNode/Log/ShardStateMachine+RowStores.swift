@@ -28,9 +28,9 @@ extension ShardStateMachine {
 
   package var preparedIDs: Set<GlobalTransactionID> { Set(state.prepared.keys) }
 
-  /// The first entry that an open transaction or an operation under way still needs.
+  /// The first entry that an open transaction still needs.
   package var firstNeededIndex: UInt64 {
-    let starts = state.prepared.values.map(\.index) + [partsSince, heldIndex].compactMap(\.self)
+    let starts = state.prepared.values.map(\.index) + [partsSince].compactMap(\.self)
     return starts.reduce(appliedIndex + 1, min)
   }
 }

@@ -134,15 +134,8 @@ final class MoveSource {
       snapshots[id] = nil
     }
     if PieceRouter.needsWholeRows(migration.plan, feed.image) { try await awaitOlderWriters(migration) }
-    do throws(ReplicaError) {
-      // A lagging replica may still be at a point where the tablet was arriving, or was here before an earlier move.
-      try await replica.readIndex()
-    } catch {
-      // If only the leader can take the snapshot, the manager must look for the next one.
-      let mayTakeIt = machine.isLeader || feed.image.capabilities(of: configuration.shardID).hasReadableFollowers
-      throw MoveFailure(
-        mayTakeIt ? .transient : .notLeader, "the node does not know what its shard's log holds: \(error)")
-    }
+    // A lagging replica may still be at a point where the tablet was arriving, or was here before an earlier move.
+    try await replica.readIndex()
     let (index, logFrom, rows, tablet) = try await fix(migration.plan)
     let snapshot = Snapshot(attempt: migration.attempt, index: index, logFrom: logFrom, rows: rows, tablet: tablet)
     snapshots[id] = snapshot

@@ -37,6 +37,7 @@ package struct BinlogDecoder: Sendable {
 
   private let database: String
   private let tables: [String: [BinlogColumn]]
+  private let skipsDeletions: Bool
   private var hasChecksums: Bool
   /// Of the transaction of the last event; nil if it has none, or one with a tag.
   package private(set) var gtid: GTID?
@@ -48,8 +49,10 @@ package struct BinlogDecoder: Sendable {
   /// - Parameters:
   ///   - tables: those whose rows are wanted.
   ///   - hasChecksums: of the first event; each file says it anew.
-  package init(database: String, tables: [String: [BinlogColumn]], hasChecksums: Bool) {
+  ///   - skipsDeletions: they are not wanted, so they need not have all columns.
+  package init(database: String, tables: [String: [BinlogColumn]], hasChecksums: Bool, skipsDeletions: Bool = false) {
     (self.database, self.tables, self.hasChecksums) = (database, tables, hasChecksums)
+    self.skipsDeletions = skipsDeletions
   }
 
   /// - Returns: also where the next event begins in the file; 0 for an event that the server has made up.
@@ -149,7 +152,7 @@ package struct BinlogDecoder: Sendable {
   private func rows(_ body: inout ByteCursor, hasOld: Bool, hasNew: Bool, hasExtra: Bool) throws(FormatError)
     -> BinlogEvent
   {
-    guard let table = maps[try body.littleEndian(6)] else { return .other }
+    guard let table = maps[try body.littleEndian(6)], hasNew || !skipsDeletions else { return .other }
     let flags = try body.littleEndian(2)
     if hasExtra { _ = try body.take(Int(body.littleEndian(2)) - 2) }
     let count = try body.packedCount()

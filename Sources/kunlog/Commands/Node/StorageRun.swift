@@ -84,15 +84,6 @@ struct StorageRun: RoleCommand {
     return engine
   }
 
-  /// Returns once the image has all that the meta leader had after this call, however long the meta nodes are away.
-  @LoopActor
-  private static func awaitCatchUp(_ client: MetadataClient) async {
-    while (try? await client.catchUp()) == nil {
-      // Even a cancelled task must not return early: the caller would trust an old image.
-      await withCheckedContinuation { continuation in LoopTimer(afterMilliseconds: 200) { continuation.resume() } }
-    }
-  }
-
   func run(_ launch: NodeLaunch) async throws {
     memory.apply()
     if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
@@ -117,7 +108,7 @@ struct StorageRun: RoleCommand {
       let client = MetadataClient(metadata)
       let (engine, feed) = (Self.engine(in: configuration.engineDirectory), FollowedMetadata(client))
       let wrapper = server.map {
-        Wrapper(configuration, server: $0, engine: engine, feed: feed) { await Self.awaitCatchUp(client) }
+        Wrapper(configuration, server: $0, engine: engine, feed: feed) { try await client.catchUp() }
       }
       let storage = wrapper?.node ?? StorageNode(configuration, engine: SQLiteEngine(engine), feed: feed)
       let copy = MetadataCopy(of: client, configuration, server: storage.server)

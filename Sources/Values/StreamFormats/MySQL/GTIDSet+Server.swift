@@ -1,5 +1,3 @@
-import StreamFormats
-
 extension GTIDSet {
   /// Reads a set as MySQL shows it, also an empty one and `gtid_owned`. Tagged GTIDs are left out: no wrapper writes any.
   package init?(ofServer text: String) {
