@@ -167,15 +167,17 @@ package struct KeeperPolicy: Sendable {
     return server.executed.contains(channel.received) ? .change(.forgetSource) : .wait(.replica)
   }
 
-  /// A server goes on acknowledging while its wrapper misses elections. If its source has been rebuilt and elected again
-  /// meanwhile, their GTIDs may name different transactions. Only a clone then shows what it has acknowledged.
+  /// A server goes on replicating while its wrapper misses elections. If its source has been rebuilt meanwhile, the same GTIDs
+  /// may name different transactions on the two. So only a clone gives it its vote back.
   private func recordDetachment(_ promise: Promise) -> KeeperStep {
     var fenced = promise
     // Otherwise its source has voted in each of these elections, and so has lost nothing.
     if replication.quorum <= replication.servers.count - 2 {
       guard isMetadataCurrent else { return .readMetadata }
       let lastElection = replication.term - (replication.primary == nil ? 1 : 0)
-      if promise.canVote, lastElection >= promise.fencedTerm + 2 { fenced = promise.with(.newcomer) }
+      let mayHaveAcknowledged = lastElection >= promise.fencedTerm + 2
+      let hasReceived = server.historyTerm ?? 0 > promise.fencedTerm
+      if promise.canVote, mayHaveAcknowledged || hasReceived { fenced = promise.with(.newcomer) }
     }
     (fenced.isFenced, fenced.fencedTerm) = (true, promise.term)
     return .record(fenced)

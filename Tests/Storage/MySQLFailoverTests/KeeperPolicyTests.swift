@@ -36,7 +36,7 @@ struct KeeperPolicyTests {
   /// The next step that is not a change of the promise.
   private var step: KeeperStep {
     var policy = policy
-    policy.source = .seen(primary)
+    (policy.source, policy.isMetadataCurrent) = (.seen(primary), true)
     while case .record(let promise) = policy.next { policy.promise = promise }
     return policy.next
   }
@@ -97,6 +97,21 @@ struct KeeperPolicyTests {
     policy.replication.primary = nil
     policy.server.executed = GTIDSet("\(first):1-10,\(second):1-50")!
     #expect(step == .vote(Vote(historyTerm: 2, transactions: 10)))
+  }
+
+  @Test(arguments: [(3, 2, true), (5, 4, true), (5, 3, false), (4, 3, false)] as [(Int, UInt64, Bool)])
+  mutating func `a server that has missed two elections has no vote, unless they needed its source`(
+    servers: Int, fencedTerm: UInt64, votes: Bool
+  ) {
+    for number in 1...servers {
+      policy.replication.servers[NodeID(rawValue: UInt64(number))] = .init(host: "server", port: number)
+    }
+    (policy.promise?.isFenced, policy.promise?.fencedTerm) = (false, fencedTerm)
+    #expect((policy.next == .readMetadata) == (servers > 3))
+    #expect(step == (votes ? .change(.attach(address)) : rebuild("it lacks the shard's data")))
+    (policy.replication.term, policy.replication.primary) = (6, nil)
+    let abstention = KeeperStep.wait(.detached, problem: "it has no vote, because it lacks the shard's data")
+    #expect(step == (votes ? .vote(Vote(historyTerm: 2, transactions: 10)) : abstention))
   }
 
   @Test mutating func `a new primary waits until older leases have ended`() {

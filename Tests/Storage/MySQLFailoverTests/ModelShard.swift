@@ -123,14 +123,20 @@ struct ModelShard {
   }
 
   private func isMember(_ place: Int) -> Bool {
-    wrappers[place].promise?.standing == .member && wrappers[place].promise?.server == servers[place].uuid
+    guard let promise = wrappers[place].promise else { return false }
+    // One that has missed elections may be about to lose its vote.
+    return promise.standing == .member && promise.server == servers[place].uuid
+      && (servers.count <= 3 || promise.fencedTerm == term)
   }
 
   private mutating func crash(_ place: Int) {
     servers[place].crash()
     if wrappers[place].service != .idle { wrappers[place].service = .failed }
     for other in servers.indices {
-      if servers[other].channel?.source.port == place { servers[other].channel?.isReceiving = false }
+      // A paused replica tries to reconnect when it wakes up, however late that is.
+      if servers[other].channel?.source.port == place, !paused.contains(other) {
+        servers[other].channel?.isReceiving = false
+      }
       if servers[other].donor == place { servers[other].endClone(with: nil) }
     }
   }
@@ -172,6 +178,12 @@ struct ModelShard {
       acknowledgements: acknowledgements, promise: wrappers[place].promise, server: facts(place))
     (policy.service, policy.haveLeasesEnded, policy.mayAwaitHandover) = (wrappers[place].service, true, chance.flag())
     var step = policy.next
+    if step == .readMetadata {
+      wrappers[place].metadataIndex = metadata.count - 1
+      guard replication == current else { return }
+      policy.isMetadataCurrent = true
+      step = policy.next
+    }
     if case .inspect(let source) = step {
       policy.source = answers(source.port) ? .seen(facts(source.port)) : .unreachable("no answer")
       step = policy.next
@@ -179,7 +191,7 @@ struct ModelShard {
     wrappers[place].report = PrimaryElection.Report(
       state: policy.state(during: step), promisedTerm: policy.promise?.term ?? 0, hasHistory: policy.hasHistory)
     switch step {
-    case .wait, .inspect: break
+    case .wait, .inspect, .readMetadata: break
     case .vote(let vote): wrappers[place].report?.vote = vote
     case .record(let promise): wrappers[place].promise = Promise(text: promise.text)
     case .lead: wrappers[place].service = .starting(term: replication.term, acknowledgements: acknowledgements)
@@ -233,6 +245,8 @@ struct ModelShard {
     servers[place].relayLog += sent
     guard sent.count == missing.count, servers[source].committing != nil else { return }
     servers[source].committing?.replicas.insert(place)
+    // With so old a promise, it will not vote before it is rebuilt.
+    if servers.count > 3, wrappers[place].promise.map({ $0.fencedTerm + 2 <= term }) == true { return }
     if (servers[place].executed + servers[place].relayLog).rows != servers[source].binlog.rows {
       violation = "server \(place) acknowledges for server \(source), but has other rows"
     }
