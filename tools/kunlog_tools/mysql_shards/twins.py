@@ -95,6 +95,12 @@ class Statements:
             f"SELECT {column}, count(*) FROM @ GROUP BY 1",
             f"SELECT count(*), sum(b.n) FROM (SELECT * FROM @ WHERE {where}) a LEFT JOIN @ b ON a.{column} = b.{column}"])
 
+    def large_join(self) -> str:
+        """It looks up so many rows that the wrapper turns to a hash table."""
+        columns = [name for name in self.key or [self.column()] if name != "n"]
+        equal = " AND ".join(["c.n = (a.n + b.n) % 400", *(f"c.{name} = b.{name}" for name in columns)])
+        return f"SELECT count(*), count(c.n), sum(c.n) FROM @ a CROSS JOIN @ b LEFT JOIN @ c ON {equal} WHERE a.n % 3 = 0"
+
     def insert(self, rows: int, conflict: str = "") -> str:
         values = [f"({listed([self.value(name) for name in self.types])})" for _ in range(rows)]
         return f"INSERT INTO @ ({listed(list(self.types))}) VALUES {listed(values)} {conflict}"
@@ -204,6 +210,7 @@ class Round:
         else:
             self.both(self.writer, self.statements.definition())
         self.both(self.writer, "SELECT * FROM @")
+        self.both(self.writer, self.statements.large_join())
 
     def run(self) -> None:
         for name, shard in TWINS.items():

@@ -6,6 +6,8 @@ import StorageEngine
 final class MergedRows: VirtualRows {
   /// A join on a column without an index searches once for each outer row. After so many searches it reads the table once.
   private static let scansBeforeHashing = 4
+  /// The same for lookups in an index. Together they take about as long as reading the largest hash table.
+  private static let lookupsBeforeHashing = 4096
   /// The rows that all hash tables of one table may have together. Beyond it, each search goes to the store.
   private static let maximumHashedBytes = 64 << 20
 
@@ -27,7 +29,7 @@ final class MergedRows: VirtualRows {
 
   func rows(_ search: RowSearch, _ plan: SearchPlan) throws(SQLError) -> (any RowCursor)? {
     if overlay.briefRows != nil { return overlay.briefRows?.rows(search, overlay.access).map(ListedRows.init) }
-    if plan.scans, let found = try hashedRows(search, plan) { return ListedRows(found) }
+    if let found = try hashedRows(search, plan) { return ListedRows(found) }
     return try rows(search)
   }
 
@@ -41,10 +43,16 @@ final class MergedRows: VirtualRows {
       $0.comparison == .equal && overlay.columns[$0.column].isOfOwnClass($0.value)
     }
     guard case let columns = equal.map(\.column), !columns.isEmpty else { return nil }
+    // An index also serves ranges, lists and orders, which a hash table does not.
+    guard plan.scans || equal.count == search.conditions.count && search.list == nil && search.order.isEmpty else {
+      return nil
+    }
     let place = hashTables.firstIndex { $0.plan == plan && $0.columns == columns } ?? hashTables.count
     if place == hashTables.count { hashTables.append(HashTable(plan: plan, columns: columns)) }
     hashTables[place].searches += 1
-    if hashTables[place].searches == Self.scansBeforeHashing { hashTables[place].rows = try hash(search, by: columns) }
+    if hashTables[place].searches == (plan.scans ? Self.scansBeforeHashing : Self.lookupsBeforeHashing) {
+      hashTables[place].rows = try hash(search, by: columns)
+    }
     return hashTables[place].rows.map { $0[equal.map { key($0.value, $0.column) }] ?? [] }
   }
 
