@@ -49,6 +49,16 @@ struct BinlogTests {
     #expect(throws: FormatError.self) { try decode(events(type: 255, details: [4], [0, 0, 0, 0])) }
   }
 
+  @Test func skippedDeletionsMayLackColumns() throws {
+    let (map, insert) = (events(type: 1, details: [], [5])[0], events(type: 1, details: [], [5])[1])
+    let deletion = event(25, [9, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0])
+    #expect(throws: FormatError.self) { try decode([map, deletion]) }
+    var decoder = BinlogDecoder(
+      database: "d", tables: ["t": [BinlogColumn()]], hasChecksums: false, skipsDeletions: true)
+    let rows = BinlogEvent.rows(table: "t", old: [nil], new: [[Array("5".utf8)]], checksForeignKeys: true)
+    #expect(try [map, deletion, insert].map { try decoder.decode($0).event } == [.other, .other, rows])
+  }
+
   @Test func damagedEventsEndNoProcess() {
     var (chance, refused) = (Chance(), 0)
     for _ in 0..<30_000 {

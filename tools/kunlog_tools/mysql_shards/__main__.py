@@ -9,6 +9,7 @@
   queues       sessions add and remove their own rows of a small table, and never wait for each other
   transfers    transfers between accounts while processes are killed and paused
   moves        a table moves in, between the MySQL shards and out, under writes and through failovers
+  binlog       kept copies catch up from the binlog, also after a switchover, and give up if it is purged
   reads        reads by key beside MySQL's own rate; a wrapper's memory during a scan
 
 Times and rates are reported, and never asserted.
@@ -24,7 +25,7 @@ from collections.abc import Callable
 from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 
-from . import alterations, backups, commands, moves, placement, queues, quickstart, reads, transfers, twins
+from . import alterations, backups, binlog, commands, moves, placement, queues, quickstart, reads, transfers, twins
 from .faults import FAULTS
 from .site import Site
 
@@ -49,6 +50,7 @@ def main() -> int:
         "alterations": alterations.check, "queues": queues.check,
         "transfers": lambda site: transfers.check(site, arguments.seconds, arguments.seed, arguments.fault),
         "moves": lambda site: moves.check(site, arguments.rows),
+        "binlog": binlog.check,
         "reads": lambda site: reads.check(site, arguments.megabytes)}
     names = arguments.names or list(parts)
     if unknown := set(names) - set(parts):

@@ -1,8 +1,5 @@
 """Changes of a table on a MySQL shard that must look at its rows. Those that fail leave the table as it was."""
 
-import json
-from contextlib import suppress
-
 from kunlog_tools.bench.common import Failure
 from kunlog_tools.streams.site import expect, wait_until
 
@@ -10,6 +7,8 @@ from .sessions import Rows, Session, SQLFailure
 from .site import MYSQL_SHARDS, PATIENCE_SECONDS, Site
 
 ROWS: Rows = [(1, "a"), (2, None)]
+ON_MYSQL = f"WITH (shard = {MYSQL_SHARDS[0]})"
+LONG_ROW = "a MySQL shard cannot store this row"
 LONG_COLUMNS = [f"c{number}" for number in range(8)]
 # Statements, and the rows after them or the SQLSTATE of the last one.
 CASES: list[tuple[list[str], Rows | str]] = [
@@ -25,12 +24,10 @@ CASES: list[tuple[list[str], Rows | str]] = [
 
 def check(site: Site) -> None:
     for actions, wanted in CASES:
-        site.sql(
-            f"CREATE TABLE altered (id int PRIMARY KEY, note text) WITH (shard = {MYSQL_SHARDS[0]})",
-            "INSERT INTO altered VALUES (1, 'a'), (2, NULL)")
+        site.sql(f"CREATE TABLE altered (id int PRIMARY KEY, note text) {ON_MYSQL}", "INSERT INTO altered VALUES (1, 'a'), (2, NULL)")
         with site.postgres() as session:
-            state = state_of(session, *(f"ALTER TABLE altered {action}" for action in actions))
-        found = (state, site.sql("SELECT * FROM altered ORDER BY id"))
+            failure = failure_of(session, *(f"ALTER TABLE altered {action}" for action in actions))
+        found = (failure and failure.state, site.sql("SELECT * FROM altered ORDER BY id"))
         expect(", ".join(actions), found, (wanted, ROWS) if isinstance(wanted, str) else (None, wanted))
         site.sql("DROP TABLE altered")
     check_long_row(site)
@@ -38,17 +35,25 @@ def check(site: Site) -> None:
     check_drop_beside_reader(site)
 
 
+def create_long_row(site: Site, table: str, layout: str = ON_MYSQL) -> None:
+    """With an index on each of its long columns, InnoDB could not change the table's row any more."""
+    site.sql(
+        f"CREATE TABLE {table} (id int, {', '.join(f'{name} varchar(760)' for name in LONG_COLUMNS)}) {layout}",
+        *([f"CREATE TABLE {table}_rest PARTITION OF {table} DEFAULT {ON_MYSQL}"] if layout != ON_MYSQL else []),
+        f"INSERT INTO {table} SELECT 1, {', '.join(['text'] * len(LONG_COLUMNS))} FROM repeat('😀', 760) text")
+
+
 def check_long_row(site: Site) -> None:
-    """With all these indexes, InnoDB could not change the row any more. The shard refuses the last ones, in either dialect."""
-    names = LONG_COLUMNS
-    for connect, refusal in ((site.postgres, "0A000"), (site.mysql, "1235")):
-        site.sql(
-            f"CREATE TABLE altered ({', '.join(f'{name} varchar(760)' for name in names)}) WITH (shard = {MYSQL_SHARDS[0]})",
-            f"INSERT INTO altered SELECT {', '.join(['text'] * len(names))} FROM repeat('😀', 760) text")
+    """The shard refuses the last indexes, in either dialect, and also for a partition."""
+    for connect, state, layout in (
+            (site.postgres, "0A000", ON_MYSQL), (site.mysql, "1235", ON_MYSQL), (site.postgres, "0A000", "PARTITION BY LIST (id)")):
+        create_long_row(site, "altered", layout)
         with connect() as session:
-            states = [state_of(session, f"CREATE INDEX by_{name} ON altered ({name})") for name in names]
-        built = states.count(None)
-        expect("answers to indexes for a long row", (states[0], states[built:]), (None, [refusal] * max(1, len(names) - built)))
+            failures = [failure_of(session, f"CREATE INDEX by_{name} ON altered ({name})") for name in LONG_COLUMNS]
+        answers = [failure and (failure.state, LONG_ROW in str(failure)) for failure in failures]
+        built = answers.count(None)
+        wanted = [None] * max(1, built) + [(state, True)] * max(1, len(LONG_COLUMNS) - built)
+        expect(f"answers to indexes for a long row ({failures[-1]})", answers, wanted)
         expect("indexes that exist", site.sql("SELECT count(*) FROM pg_indexes WHERE tablename = 'altered'"), [(built,)])
         expect("the row can be changed", site.sql("DELETE FROM altered RETURNING length(c0)"), [(760,)])
         site.sql("DROP TABLE altered")
@@ -56,22 +61,21 @@ def check_long_row(site: Site) -> None:
 
 def check_index_for_kept_copy(site: Site) -> None:
     """A table on an SQLite shard gets an index that its kept copy in MySQL cannot have. It must then not go back."""
-    site.sql(
-        f"CREATE TABLE kept (id int PRIMARY KEY, {', '.join(f'{name} varchar(760)' for name in LONG_COLUMNS)})"
-        f" WITH (shard = {MYSQL_SHARDS[0]})",
-        f"INSERT INTO kept SELECT 1, {', '.join(['text'] * len(LONG_COLUMNS))} FROM repeat('😀', 760) text")
+    create_long_row(site, "kept")
     site.kunlog("table", "move", "kept", "--to", "1", "--keep-source")
     site.sql(*(f"CREATE INDEX ON kept ({name})" for name in LONG_COLUMNS))
-    migration = max(one["id"] for one in json.loads(site.kunlog("migration", "list", "--json"))["migrations"])
-    with suppress(Failure):
-        site.kunlog("migration", "reverse", str(migration))
+    try:
+        answer = site.kunlog("migration", "reverse", str(site.last_migration()))
+    except Failure as failure:
+        answer = str(failure)
+    expect(f"whether the way back names the reason ({answer})", LONG_ROW in answer, True)
     expect("the table's shard, and its row", (site.shard_of("kept"), site.sql("DELETE FROM kept RETURNING id")), (1, [(1,)]))
     site.sql("DROP TABLE kept")
 
 
 def check_drop_beside_reader(site: Site) -> None:
     """MySQL cannot drop a table that an open transaction has read. The shard must go on meanwhile, even under the same name."""
-    creation = f"CREATE TABLE watched (id int PRIMARY KEY) WITH (shard = {MYSQL_SHARDS[0]})"
+    creation = f"CREATE TABLE watched (id int PRIMARY KEY) {ON_MYSQL}"
     site.sql(creation, "INSERT INTO watched VALUES (1)")
     with site.direct(site.servers(MYSQL_SHARDS[0])[0]) as reader, site.postgres() as session:
         reader.run("BEGIN")
@@ -85,11 +89,11 @@ def check_drop_beside_reader(site: Site) -> None:
     site.sql("DROP TABLE watched")
 
 
-def state_of(session: Session, *statements: str) -> str | None:
+def failure_of(session: Session, *statements: str) -> SQLFailure | None:
     """That of the first statement that fails."""
     try:
         for statement in statements:
             session.run(statement)
     except SQLFailure as failure:
-        return failure.state
+        return failure
     return None

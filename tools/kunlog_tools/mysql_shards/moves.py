@@ -1,7 +1,6 @@
 """A table moves to a MySQL shard, between two of them and out again, while clients write to it."""
 
 import hashlib
-import json
 import random
 import threading
 import time
@@ -116,11 +115,8 @@ class Table:
     def move(self, what: str, shard: int, *options: str) -> None:
         self.step(what, shard, "table", "move", "moving", "--to", str(shard), *options)
 
-    def last_migration(self) -> int:
-        return max((one["id"] for one in json.loads(self.site.kunlog("migration", "list", "--json"))["migrations"]), default=0)
-
     def reverse(self, shard: int) -> None:
-        self.step(f"the way back to shard {shard}", shard, "migration", "reverse", str(self.last_migration()))
+        self.step(f"the way back to shard {shard}", shard, "migration", "reverse", str(self.site.last_migration()))
 
     def move_from_replica(self, what: str, source: int, target: int) -> None:
         """If the source has replicas, they must send the rows."""
@@ -138,11 +134,11 @@ class Table:
 
     def move_through_failover(self, failing: int, target: int) -> None:
         """The primary of the source or the target is killed once the target has rows."""
-        primary, former, receiver = self.site.servers(failing)[0], self.last_migration(), self.site.servers(target)[0]
+        primary, former, receiver = self.site.servers(failing)[0], self.site.last_migration(), self.site.servers(target)[0]
         def kill(stop: threading.Event) -> None:
             def has_rows() -> bool:
                 with self.site.direct(receiver) as session:
-                    return self.last_migration() > former and bool(session.run("SELECT 1 FROM postgres.moving LIMIT 1"))
+                    return self.site.last_migration() > former and bool(session.run("SELECT 1 FROM postgres.moving LIMIT 1"))
             wait_until("the move begins.", has_rows, PATIENCE_SECONDS)
             self.site.kill(primary.name, primary.wrapper)
             stop.wait()

@@ -94,6 +94,11 @@ class Site(ExitStack):
         """A session with the MySQL server itself, which can only read."""
         return MySQLSession(server.port, "reader", self.reader_password(), None)
 
+    def administrator(self, server: Server) -> MySQLSession:
+        """The same with the wrapper's account."""
+        password = (self.data / f"mysql/{server.wrapper}.server").read_text().splitlines()[1]
+        return MySQLSession(server.port, "kunlog", password, None)
+
     # The cluster's state.
 
     def status(self) -> dict[str, Any]:
@@ -130,6 +135,9 @@ class Site(ExitStack):
 
     def shard_of(self, table: str) -> int:
         return int(self.sql(f"SELECT relshardid FROM pg_class WHERE relname = '{table}'")[0][0])
+
+    def last_migration(self) -> int:
+        return max((one["id"] for one in json.loads(self.kunlog("migration", "list", "--json"))["migrations"]), default=0)
 
     def diagnosis(self) -> str:
         """The status, and the last warnings of each node."""

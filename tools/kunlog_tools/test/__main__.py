@@ -58,7 +58,7 @@ def scripts(program: str) -> Checks:
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "check-mysql-shards": [
-            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "alterations", "queues", "twins", "moves",
+            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "alterations", "queues", "twins", "moves", "binlog",
             "--servers", "1", "--seed", "1", "--tables", "2", "--rows", "3000"],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "30"],
         "reference": ["tools/reference", program, "--check"],
