@@ -106,7 +106,8 @@ struct KeeperPolicyTests {
     for number in 1...servers {
       policy.replication.servers[NodeID(rawValue: UInt64(number))] = .init(host: "server", port: number)
     }
-    (policy.promise?.isFenced, policy.promise?.fencedTerm) = (false, fencedTerm)
+    policy.promise?.isFenced = false
+    policy.promise?.fencedTerm = fencedTerm
     #expect((policy.next == .readMetadata) == (servers > 3))
     #expect(step == (votes ? .change(.attach(address)) : rebuild("it lacks the shard's data")))
     (policy.replication.term, policy.replication.primary) = (6, nil)
