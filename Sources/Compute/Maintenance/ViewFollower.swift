@@ -26,6 +26,8 @@ final class ViewFollower {
   }
 
   private static let valuesPerStatement = 500
+  /// How long the last `catchUp` has waited for locks.
+  private(set) var waitedNanoseconds: UInt64 = 0
   private let session: ComputeSession
   private let view: TableDefinition
   private let definition: MaterializedViewDefinition
@@ -64,12 +66,15 @@ final class ViewFollower {
       changes.touched?.allSatisfy { plan.sources[$0].anchor != nil && ($1.keys.isEmpty || plan.sources[$0].key != nil) }
       == true
     let work: Work = changes.touched?.isEmpty == true ? .none : isBounded ? .parts : .whole
+    waitedNanoseconds = 0
     if work != .none {
+      let start = Loop.now
       session.transactions.beginImplicitly()
       // All at once, so that it holds nothing while it waits: no client must lose a deadlock to it.
       try await session.lockCommands.take(
         [TableLock(view.id, .rowExclusive)] + plan.dependencies.access.map { TableLock($0.relation, .accessShare) })
       try await session.writer.lock(table: view.id)
+      waitedNanoseconds = Loop.now - start
       if work == .whole { try await replace() }
       for (place, touched) in changes.touched ?? [:] where work == .parts {
         try await replace(plan.sources[place], touched.values, keys: touched.keys)

@@ -67,7 +67,8 @@ final class ViewKeeper: SessionClient {
       currentAt = start
       figures?.failure = ""
       // It works at most half of the time.
-      try await loopSleep(milliseconds: max(Self.pollMilliseconds, Int((Loop.now - start) / 1_000_000)))
+      let worked = Loop.now - start - (follower?.waitedNanoseconds ?? 0)
+      try await loopSleep(milliseconds: max(Self.pollMilliseconds, Int(worked / 1_000_000)))
     }
   }
 

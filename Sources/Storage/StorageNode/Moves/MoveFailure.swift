@@ -1,9 +1,10 @@
 import Metadata
+import RPC
 import Replica
 import SQLTypes
 
 /// Why a step of a move has failed.
-struct MoveFailure: Error, CustomStringConvertible {
+struct MoveFailure: Error, Equatable, CustomStringConvertible {
   enum Kind {
     /// A retry may succeed.
     case transient
@@ -29,7 +30,7 @@ struct MoveFailure: Error, CustomStringConvertible {
       switch error {
       case .notLeader, .lostLeadership, .stopped: self.init(.notLeader, "\(error)")
       case .compacted: self.init(.snapshotLost, "the shard's log does not go back to the snapshot any more: \(error)")
-      case .tooLarge: self.init(.final, "a row is too long for the shard's log: \(error)")
+      case .tooLarge: self = .largeRow
       default: self.init("\(error)")
       }
     case let error as SQLError: self.init(error.sqlState == .dataCorrupted ? .final : .transient, error.message)
@@ -38,6 +39,28 @@ struct MoveFailure: Error, CustomStringConvertible {
   }
 
   init(_ description: String) { self.init(.transient, description) }
+
+  /// A row does not fit into one message or into one entry of the target's log. Between shards, its code is `outOfRange`.
+  static let largeRow = MoveFailure(
+    .final,
+    "a row, or an update with its old and new values, is larger than the 15 MiB that a move can take at once; "
+      + "shorten the table's largest rows")
+}
+
+extension RPCError {
+  /// Ends the target's reading of a stream.
+  init(arriving error: any Error) {
+    self.init(error as? MoveFailure == .largeRow ? .outOfRange : .aborted, "\(error)")
+  }
+}
+
+extension RPCWriter {
+  /// Sends a message of a move.
+  func send(rows message: Element) async throws {
+    do { try await send(message) } catch  where error.code == .resourceExhausted {
+      throw RPCError(arriving: MoveFailure.largeRow)
+    }
+  }
 }
 
 /// Sizes and times of moves.

@@ -237,7 +237,7 @@ final class MoveSource {
     while let bytes = try await snapshot.rows.next(limitBytes: MoveLimits.pieceBytes) {
       guard snapshot.readers == reader else { throw RPCError(.aborted, "the snapshot is read once more") }
       try await writer.send(
-        .with {
+        rows: .with {
           $0.changes = Data(bytes)
           $0.rows = snapshot.rows.count
         })
@@ -291,7 +291,7 @@ final class MoveSource {
     _ change: ArrivedChanges, _ writer: RPCWriter<Kunlog_Storage_V1_ReadChangesResponse>
   ) async throws {
     try await writer.send(
-      .with {
+      rows: .with {
         $0.changes = change.message
         $0.appliedIndex = machine.appliedIndex
       })

@@ -104,6 +104,7 @@ final class MoveTarget {
       switch error.code {
       case .notFound, .unavailable, .unknown:
         throw MoveFailure(.snapshotLost, "node \(snapshot.nodeID) does not give the snapshot: \(error.message)")
+      case .outOfRange: throw MoveFailure.largeRow
       default: throw MoveFailure("\(error)")
       }
     }
@@ -129,7 +130,7 @@ final class MoveTarget {
         ))
       try await desk.settled()
     } catch {
-      throw RPCError(.aborted, "\(error)")
+      throw RPCError(arriving: error)
     }
   }
 
@@ -160,7 +161,7 @@ final class MoveTarget {
         if early > 2 { try await loopSleep(milliseconds: early) }
         if desk.isPaced { try await CopyPacer.rest() }
       } catch {
-        throw RPCError(.aborted, "\(error)")
+        throw RPCError(arriving: error)
       }
     }
     guard digest.checksum == snapshot.checksum, digest.lengthBytes == snapshot.lengthBytes else {
@@ -168,7 +169,7 @@ final class MoveTarget {
         .notFound,
         "the rows that came are not those of the snapshot: \(digest.lengthBytes) bytes, not \(snapshot.lengthBytes)")
     }
-    do { try await desk.settled() } catch { throw RPCError(.aborted, "\(error)") }
+    do { try await desk.settled() } catch { throw RPCError(arriving: error) }
   }
 
   // MARK: What has changed since
@@ -218,6 +219,7 @@ final class MoveTarget {
         reason = "node \(node): \(error.message)"
         switch error.code {
         case .dataLoss: throw MoveFailure(.snapshotLost, error.message)
+        case .outOfRange: throw MoveFailure.largeRow
         case .aborted: throw MoveFailure(machine.isLeader ? .transient : .notLeader, error.message)
         default: break
         }
@@ -275,10 +277,10 @@ final class MoveTarget {
         }
         sourceIndex = max(sourceIndex, message.appliedIndex)
       } catch {
-        throw RPCError(.aborted, "\(error)")
+        throw RPCError(arriving: error)
       }
     }
-    do { try await desk.settled() } catch { throw RPCError(.aborted, "\(error)") }
+    do { try await desk.settled() } catch { throw RPCError(arriving: error) }
     guard let now = arrival(migration), now.position.pieces == .max, now.position.index >= through else {
       throw RPCError(.aborted, "another one has put the source's log in meanwhile")
     }
