@@ -83,7 +83,7 @@ package struct KeeperPolicy: Sendable {
     case nil where promise.hasVoted: return .vote(server.vote)
     case nil:
       if case .rebuilding(_, let donor) = promise.standing { return .vote(donor) }
-      return .wait(.detached, problem: "it has no vote, because it lacks the shard's data")
+      return .wait(.detached, problem: "it has no vote, because it may lack some of the shard's data")
     case node: return .wait(.detached, problem: "it cannot lead, because this server has not voted in this term")
     default: return follow(promise)
     }
@@ -235,7 +235,7 @@ package struct KeeperPolicy: Sendable {
       if verdict == .follow, let error = server.channel?.applyError, error.isLasting {
         verdict = .rebuild(reason: "it cannot apply the primary's transactions: \(error.text)")
       } else if verdict != .primaryHasLostData, !promise.canVote {
-        verdict = .rebuild(reason: verdict.reason ?? "it lacks the shard's data")
+        verdict = .rebuild(reason: verdict.reason ?? "it may lack some of the shard's data")
       }
       switch verdict {
       case .follow: return .change(server.channel == nil ? .attach(address) : .startReceiving(address))

@@ -90,7 +90,7 @@ struct KeeperPolicyTests {
     (policy.server.content, policy.server.clone) = (
       .foreign(databases: ["shop"]), .ended(began: "7", isComplete: false)
     )
-    #expect(step == rebuild("it lacks the shard's data"))
+    #expect(step == rebuild("it may lack some of the shard's data"))
   }
 
   @Test mutating func `a vote counts only the GTIDs of the last term's primary`() {
@@ -109,9 +109,9 @@ struct KeeperPolicyTests {
     policy.promise?.isFenced = false
     policy.promise?.fencedTerm = fencedTerm
     #expect((policy.next == .readMetadata) == (servers > 3))
-    #expect(step == (votes ? .change(.attach(address)) : rebuild("it lacks the shard's data")))
+    #expect(step == (votes ? .change(.attach(address)) : rebuild("it may lack some of the shard's data")))
     (policy.replication.term, policy.replication.primary) = (6, nil)
-    let abstention = KeeperStep.wait(.detached, problem: "it has no vote, because it lacks the shard's data")
+    let abstention = KeeperStep.wait(.detached, problem: "it has no vote, because it may lack some of the shard's data")
     #expect(step == (votes ? .vote(Vote(historyTerm: 2, transactions: 10)) : abstention))
   }
 

@@ -1,7 +1,7 @@
 """Checks shards of real MySQL servers, in a quick start with two SQLite shards and two MySQL shards.
 
   quickstart   tables, joins, triggers and foreign keys over both kinds of shard; kunlog shard add; passwords
-  commands     switchovers, fullsync levels, a rolling restart, a stop and a start, a drain
+  commands     switchovers, missed elections, fullsync levels, a rolling restart, a stop and a start, a drain
   placement    which tables go to MySQL shards, and what is refused there
   backups      backups and restores that leave MySQL shards out
   twins        random statements give the same answers on both kinds of shard

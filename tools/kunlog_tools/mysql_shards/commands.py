@@ -3,15 +3,16 @@
 import time
 
 from kunlog_tools.bench.common import Failure
-from kunlog_tools.streams.site import expect, expect_failure, expect_words
+from kunlog_tools.streams.site import expect, expect_failure, expect_words, wait_until
 
-from .sessions import SQLFailure
-from .site import Site, report
+from .sessions import Rows, SQLFailure
+from .site import PATIENCE_SECONDS, Site, report
 
 
 def check(site: Site) -> None:
     site.sql("CREATE TABLE kept (id int PRIMARY KEY) WITH (shard = 3)")
-    for number, step in enumerate((switchover, fullsync, refusals, rolling_restart, stop_and_start, drain), 1):
+    steps = (switchover, missed_elections, fullsync, refusals, rolling_restart, stop_and_start, drain)
+    for number, step in enumerate(steps, 1):
         step(site)
         site.await_health()
         site.sql(f"INSERT INTO kept VALUES ({number})")
@@ -35,6 +36,24 @@ def switchover(site: Site) -> None:
     site.await_health()
     expect("the former primary", {one.wrapper: one.state for one in site.servers(3)}[former.wrapper], "replica")
     expect_failure("none of its wrappers", lambda: site.kunlog("shard", "transfer", "3", "--to", "storage-1-1"))
+
+
+def missed_elections(site: Site) -> None:
+    """A wrapper sleeps while another server is elected, and then its source again. With five servers, it rebuilds its own."""
+    primary, other, *rest = site.servers(3)
+    sleeper = rest[-1]
+    def clones() -> Rows:
+        with site.administrator(sleeper) as session:
+            return session.run("SELECT begin_time FROM performance_schema.clone_status")
+    before = clones()
+    with site.paused(sleeper.wrapper):
+        for successor in (other, primary):
+            site.kunlog("shard", "transfer", "3", "--to", successor.wrapper)
+            wait_until(
+                "the others follow.", lambda: [one.state for one in site.servers(3)].count("replica") == len(rest), PATIENCE_SECONDS)
+    wait_until("the sleeper follows.", lambda: all(one.state == "replica" for one in site.servers(3)[1:]), PATIENCE_SECONDS)
+    site.await_health()
+    expect("whether the sleeper's server was rebuilt", clones() != before, len(rest) > 1)
 
 
 def fullsync(site: Site) -> None:
