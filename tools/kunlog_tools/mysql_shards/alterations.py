@@ -24,7 +24,8 @@ CASES: list[tuple[list[str], Rows | str]] = [
 
 def check(site: Site) -> None:
     for actions, wanted in CASES:
-        site.sql(f"CREATE TABLE altered (id int PRIMARY KEY, note text) {ON_MYSQL}", "INSERT INTO altered VALUES (1, 'a'), (2, NULL)")
+        site.sql(
+            f"CREATE TABLE altered (id int PRIMARY KEY, note text) {ON_MYSQL}", "INSERT INTO altered VALUES (1, 'a'), (2, NULL)")
         with site.postgres() as session:
             failure = failure_of(session, *(f"ALTER TABLE altered {action}" for action in actions))
         found = (failure and failure.state, site.sql("SELECT * FROM altered ORDER BY id"))

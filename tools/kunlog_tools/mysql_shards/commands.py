@@ -50,7 +50,8 @@ def missed_elections(site: Site) -> None:
         for successor in (other, primary):
             site.kunlog("shard", "transfer", "3", "--to", successor.wrapper)
             wait_until(
-                "the others follow.", lambda: [one.state for one in site.servers(3)].count("replica") == len(rest), PATIENCE_SECONDS)
+                "the others follow.", lambda: [one.state for one in site.servers(3)].count("replica") == len(rest),
+                PATIENCE_SECONDS)
     wait_until("the sleeper follows.", lambda: all(one.state == "replica" for one in site.servers(3)[1:]), PATIENCE_SECONDS)
     site.await_health()
     expect("whether the sleeper's server was rebuilt", clones() != before, len(rest) > 1)
