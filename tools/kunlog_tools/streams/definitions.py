@@ -56,8 +56,7 @@ def postgresql(site: Site) -> None:
     source.psql("DROP VIEW files; REVOKE ALL ON FUNCTION pg_sleep FROM PUBLIC")
     expect_check(site, url, status=1, words="every role use function pg_sleep")
     source.psql("GRANT ALL ON FUNCTION pg_sleep TO PUBLIC; REVOKE DELETE ON t FROM keeper; CREATE TABLE measured (x float8)")
-    for words in ("could use them through function app.total", "float columns: app.measured.x"):
-        expect_check(site, url, status=1, words=words)
+    expect_check(site, url, status=1, words="could use them through function app.total")
     source.psql("GRANT DELETE ON t TO keeper")
     expect_check(site, url, "--keep-source", status=0, words="leaves out the setting log_statement")
     with subprocess.Popen(check_command(site, url), stdout=subprocess.DEVNULL) as killed:

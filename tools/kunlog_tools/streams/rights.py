@@ -196,9 +196,9 @@ def mysql_definitions(site: Site) -> None:
         CREATE TABLE d (id int PRIMARY KEY, b varbinary(9) DEFAULT 0xFF80, e varchar(9) DEFAULT 'a😀', q varchar(9) DEFAULT 'why?',
           z bit(9) DEFAULT 257);
         INSERT INTO d (id) VALUES (1); CREATE VIEW v AS SELECT hex('😀') AS a""")
-    site.mariadb.query("""CREATE USER mover IDENTIFIED BY 'abc'; GRANT ALL ON worded.* TO mover;
-        GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO mover""")
-    site.start_import(url.replace("abc@", "mover@"), "--keep-source")
+    site.mariadb.query("""CREATE USER limited IDENTIFIED BY 'abc'; GRANT ALL ON worded.* TO limited;
+        GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO limited""")
+    site.start_import(url.replace("abc@", "limited@"), "--keep-source")
     site.hand_over("cut", "worded")
     rows = target("INSERT INTO d (id) VALUES (2); SELECT DISTINCT hex(b), hex(e), q, z + 0, a FROM d, v")
     expect("the defaults", rows.split(), ["FF80", "61F09F9880", "why?", "257", "F09F9880"])
