@@ -19,7 +19,7 @@ class Faults:
         self.site, self.chance = site, chance
         # For each fault, the seconds from its start until a write was acknowledged.
         self.outages: dict[str, list[float]] = defaultdict(list)
-        self.name, self.shard = "", 0
+        self.name, self.shard, self.began = "", 0, 0.0
         for shard in MYSQL_SHARDS:
             site.sql(
                 f"CREATE TABLE probe_{shard} (id int PRIMARY KEY, n int) WITH (shard = {shard})",
@@ -30,15 +30,15 @@ class Faults:
         self.primary, *replicas = self.site.servers(self.shard)
         self.replica = self.chance.choice(replicas)
         self.compute = f"compute-{self.chance.randrange(COMPUTE_NODES) + 1}"
+        self.began = time.monotonic()
         FAULTS[name](self)
         self.site.await_health()
 
     def await_write(self) -> None:
-        began = time.monotonic()
         wait_until(
             f"shard {self.shard} takes a write after the fault {self.name}.",
             self.write, PATIENCE_SECONDS)
-        self.outages[self.name].append(time.monotonic() - began)
+        self.outages[self.name].append(time.monotonic() - self.began)
 
     def write(self) -> bool:
         with self.site.postgres() as session:
