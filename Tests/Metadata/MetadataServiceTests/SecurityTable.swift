@@ -2,28 +2,38 @@ import EventLoop
 import Metadata
 import Testing
 
-/// The tables of docs/reference/access.md, as they are written there.
+/// A table of docs/reference/access.md, expanded to one cell for each command or method and each role.
 struct SecurityTable {
-  /// By the row's name, then the column's.
+  /// By the command or method, then the role: "yes", "own", "same", or "–" if the row does not name the role.
   let cells: [String: [String: String]]
 
-  /// Reads the table whose first column has the given title.
+  /// Reads the table of the title "Command" or "Method". A row is like `| compute (own), admin | Name, Name |`.
   init(_ title: String) throws {
     let path = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined() + "/docs/reference/access.md"
     let lines = try FileSystem.readText(path).split(separator: "\n", omittingEmptySubsequences: false)
-    let start = try #require(lines.firstIndex { $0.hasPrefix("| \(title) |") }, "no table of \(title) in \(path)")
-    let header = Self.columns(lines[start])
+    let header = "| Roles | \(title)s |"
+    let start = try #require(lines.firstIndex { $0.hasPrefix(header) }, "no table of \(title) in \(path)")
     var cells: [String: [String: String]] = [:]
     for line in lines[(start + 2)...].prefix(while: { $0.hasPrefix("|") }) {
-      let columns = Self.columns(line)
-      try #require(columns.count == header.count, "\(line)")
-      cells[columns[0]] = Dictionary(uniqueKeysWithValues: zip(header, columns).dropFirst())
+      let columns = Self.parts(String(line), separator: "|")
+      try #require(columns.count == 2, "\(line)")
+      var row: [String: String] = [:]
+      for role in AccessRole.allCases { row[role.rawValue] = "–" }
+      for grant in Self.parts(columns[0], separator: ",") {
+        let words = Self.parts(grant, separator: "(")
+        let previous = row.updateValue(words.count == 1 ? "yes" : String(words[1].dropLast()), forKey: words[0])
+        try #require(previous == "–", "unknown or repeated role: \(grant)")
+      }
+      for name in Self.parts(columns[1], separator: ",") {
+        let previous = cells.updateValue(row, forKey: name)
+        try #require(previous == nil, "\(name) is listed twice")
+      }
     }
     self.cells = cells
   }
 
-  private static func columns(_ line: Substring) -> [String] {
-    line.split(separator: "|").map { String($0.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed()) }
+  private static func parts(_ text: String, separator: Character) -> [String] {
+    text.split(separator: separator).map { String($0.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed()) }
   }
 }
 
