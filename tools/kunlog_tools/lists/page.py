@@ -12,31 +12,31 @@ HEAD = """\
 
 <!-- Written by tools/check-lists --write. -->
 
-`tools/check-lists` reads the lists of PostgreSQL 15 and MariaDB 10.11, and tries each entry on both that server and Kunlog.
-Operators, casts and functions get ordinary and extreme constants; MariaDB's also get constants of the wrong type.
-Views are compared by their column names, and by whether they have rows.
-MariaDB's lists leave out its spatial functions, which Kunlog lacks.
+`tools/check-lists` tries each entry of the lists of PostgreSQL 15 and MariaDB 10.11 on both that server and Kunlog. It uses
+ordinary and extreme arguments, and for MariaDB also arguments of the wrong type. It compares views only by their column names and
+by whether they have rows. MariaDB's spatial functions, which Kunlog lacks, are left out.
 
-| Verdict | Meaning |
-|---|---|
-| works | Kunlog answers, although it may refuse some arguments. A [setting](settings.md) takes effect, or is read-only. |
-| harmless | A setting is accepted and ignored, because it cannot change results. |
-| limited | A setting refuses some values or uses, or a view lacks rows or columns. |
-| missing | Kunlog gives an error. A missing status value is left out of SHOW STATUS. |
-| differs | For some argument, Kunlog returns another value, or a value instead of an error. The command fails. |
-| fault | An internal error, a crash, a hang, or a view that is wrongly empty. |
-| untried | Neither server accepts the command's arguments, or the command has no statement that shows a setting's effect. |
+- **works**: Kunlog answers, although it may refuse some arguments. A [setting](settings.md) takes effect, or is read-only.
+- **harmless**: a setting is accepted and ignored, because it cannot change results.
+- **limited**: a setting refuses some values or uses, or a view lacks rows or columns.
+- **missing**: Kunlog gives an error. A missing status value is left out of SHOW STATUS.
+- **untried**: neither server accepts the tool's arguments, or the tool cannot show a setting's effect.
+
+The tool fails if Kunlog returns another value or a value instead of an error (**differs**), and after an internal error, a crash,
+a hang or a wrongly empty view (**fault**).
 """
 # This many names with one prefix are shown as `prefix*`, if they are all that have it.
 FAMILY_SIZE = 4
-LINE_LENGTH = 150
+LINE_LENGTH = 138
 
 
 def shares(results: Results) -> str:
-    lines = [f"| List | Entries | {' | '.join(verdict.name.lower() for verdict in Verdict)} |", "|---|--:|" + "--:|" * len(Verdict)]
+    """The counts of each list. A verdict that no entry has gets no column."""
+    verdicts = sorted({entry.verdict for entries in results.values() for entry in entries} | {Verdict.WORKS})
+    lines = [f"| List | Entries | {' | '.join(one.name.lower() for one in verdicts)} |", "|---|--:|" + "--:|" * len(verdicts)]
     for (server, name), entries in results.items():
         counts = Counter(entry.verdict for entry in entries)
-        cells = [str(counts[verdict]) for verdict in Verdict]
+        cells = [str(counts[verdict]) for verdict in verdicts]
         cells[Verdict.WORKS] += f" ({100 * counts[Verdict.WORKS] // len(entries)} %)"
         lines.append(f"| {server}: {name} | {len(entries)} | {' | '.join(cells)} |")
     return "\n".join(lines)
@@ -70,8 +70,10 @@ def paragraph(title: str, labels: list[str]) -> str:
 def page(results: Results) -> str:
     parts = [HEAD.rstrip(), shares(results), "A name that ends in `_*` or `.*` stands for all names with that beginning."]
     for (server, name), entries in results.items():
-        parts.append(f"## {server}: {name}")
-        for title in sorted({heading(entry) for entry in entries if entry.verdict is not Verdict.WORKS}):
+        titles = sorted({heading(entry) for entry in entries if entry.verdict is not Verdict.WORKS})
+        if titles:
+            parts.append(f"## {server}: {name}")
+        for title in titles:
             chosen = [entry for entry in entries if heading(entry) == title]
             others = {entry.name for entry in entries if heading(entry) != title}
             labels = dict.fromkeys(f"`{label(entry, chosen, others)}`" for entry in chosen)
