@@ -248,7 +248,7 @@ package struct Raft: Sendable, ~Copyable {
   }
 
   /// The configuration in force.
-  package var configuration: Configuration { _read { yield configurations.current } }
+  package var configuration: Configuration { configurations.current }
   /// Index of the entry that holds it.
   package var configurationIndex: UInt64 { configurations.currentIndex }
   /// The configuration in force at the commit index.

@@ -5,15 +5,15 @@
 - If the right side of `??`, `&&` or `||` makes an enum case with several values, the compiler assumes that this side does
   not throw (like swiftlang/swift#91937). Closures in braces are not affected.
 - Without the optimizer, a caller can copy a large struct from a `_read` accessor's frame after that frame is freed, as in
-  `return (scope.program, text())`. Sizes do not show in the source, so only the listed accessors are allowed.
+  `return (scope.program, text())`. Sizes do not show in the source, so `_read` may only yield values that cannot be copied.
 """
 import re
 from collections.abc import Iterator
 
 SIMD = re.compile(r"\bSIMD\d+\b")
 READ_ACCESSOR = re.compile(r"\b_read\s*\{\s*(?:yield (\S+)\s*\})?")
-# What they yield: a small struct, the value of the generic `Boxed`, and two values that cannot be copied.
-ALLOWED_YIELDS = {"configurations.current", "box.value", "objects.value", "core.raft", "nodes[id]!.core"}
+# Values that cannot be copied, and therefore have no `get`.
+ALLOWED_YIELDS = {"core.raft", "nodes[id]!.core"}
 LAZY_OPERATOR = re.compile(r"(?<=\s)(\?\?|&&|\|\|)(?=\s)")
 # The formatter breaks a line before an operator or a member.
 CONTINUATION = re.compile(r"\n\s*(\.\w|[-+*/%<>=!&|?:^~]+\s|(as|is)\b)")

@@ -38,212 +38,180 @@ private struct ImageActivity: Sendable, Equatable {
 
 extension Image {
   var parts: CatalogParts {
-    _read { yield objects.value }
+    get { objects.box.value }
     _modify { yield &objects.value }
   }
   package var epochs: EpochTable {
-    get { activity.value.epochs }
+    get { activity.box.value.epochs }
     _modify { yield &activity.value.epochs }
   }
   package var streams: StreamTable {
-    get { activity.value.streams }
+    get { activity.box.value.streams }
     _modify { yield &activity.value.streams }
   }
   package var transactions: TransactionTable {
-    get { activity.value.transactions }
+    get { activity.box.value.transactions }
     _modify { yield &activity.value.transactions }
   }
   package var manager: ManagerLeadership {
-    get { activity.value.manager }
+    get { activity.box.value.manager }
     _modify { yield &activity.value.manager }
   }
   package var migrations: MigrationTable {
-    get { activity.value.migrations }
+    get { activity.box.value.migrations }
     _modify { yield &activity.value.migrations }
   }
   package var schemaChanges: SchemaChangeTable {
-    get { activity.value.schemaChanges }
+    get { activity.box.value.schemaChanges }
     _modify { yield &activity.value.schemaChanges }
   }
+  var typeTable: TypeTable { objects.box.value.types }
   package var types: PersistentMap<ObjectID, TypeDefinition> {
-    get { objects.value.types.types }
+    get { objects.box.value.types.types }
     _modify { yield &objects.value.types.types }
   }
-  package var typeNames: PersistentMap<RelationKey, ObjectID> {
-    get { objects.value.types.typeNames }
-    _modify { yield &objects.value.types.typeNames }
-  }
+  package var typeNames: PersistentMap<RelationKey, ObjectID> { objects.box.value.types.typeNames }
   /// Types of users and their arrays, with their definitions: what `types` says, ready for use.
-  package internal(set) var describedTypes: PersistentMap<ObjectID, SQLType> {
-    get { objects.value.types.describedTypes }
-    _modify { yield &objects.value.types.describedTypes }
-  }
+  package var describedTypes: PersistentMap<ObjectID, SQLType> { objects.box.value.types.describedTypes }
   package var extensions: PersistentMap<ObjectID, ExtensionDefinition> {
-    get { objects.value.types.extensions }
+    get { objects.box.value.types.extensions }
     _modify { yield &objects.value.types.extensions }
   }
   /// By object, then by grantee (PUBLIC first); none is empty.
   package var grants: PersistentMap<ObjectID, [PrivilegeGrant]> {
-    get { objects.value.grants.grants }
+    get { objects.box.value.grants.grants }
     _modify { yield &objects.value.grants.grants }
   }
   /// By object; none is empty.
   package var comments: PersistentMap<ObjectID, [Comment]> {
-    get { objects.value.comments.comments }
+    get { objects.box.value.comments.comments }
     _modify { yield &objects.value.comments.comments }
   }
   /// By their parents, and there by name.
   package var attachments: PersistentMap<ObjectID, [Attachment]> {
-    get { objects.value.attachments.attachments }
+    get { objects.box.value.attachments.attachments }
     _modify { yield &objects.value.attachments.attachments }
   }
-  var functionsOfName: PersistentMap<String, [ObjectID]> {
-    get { objects.value.functions.functionsOfName }
-    _modify { yield &objects.value.functions.functionsOfName }
-  }
+  var functionsOfName: PersistentMap<String, [ObjectID]> { objects.box.value.functions.functionsOfName }
   /// By member, then by role.
-  package var memberships: PersistentMap<ObjectID, [RoleMembership]> {
-    get { objects.value.roles.memberships }
-    _modify { yield &objects.value.roles.memberships }
-  }
+  package var memberships: PersistentMap<ObjectID, [RoleMembership]> { objects.box.value.roles.memberships }
   /// By their table.
-  package var materializedViews: PersistentMap<ObjectID, MaterializedViewDefinition> {
-    get { objects.value.materializedViews.materializedViews }
-    _modify { yield &objects.value.materializedViews.materializedViews }
-  }
+  package var materializedViews: PersistentMap<ObjectID, MaterializedViewDefinition> { objects.box.value.materializedViews.materializedViews }
   package var functions: PersistentMap<ObjectID, FunctionDefinition> {
-    get { objects.value.functions.functions }
+    get { objects.box.value.functions.functions }
     _modify { yield &objects.value.functions.functions }
   }
   /// Derived from `functions`.
-  package var functionNames: PersistentMap<FunctionKey, ObjectID> {
-    get { objects.value.functions.functionNames }
-    _modify { yield &objects.value.functions.functionNames }
-  }
+  package var functionNames: PersistentMap<FunctionKey, ObjectID> { objects.box.value.functions.functionNames }
   package var clusterID: ClusterID? {
-    get { objects.value.clusterID }
+    get { objects.box.value.clusterID }
     _modify { yield &objects.value.clusterID }
   }
   package var clusterName: String {
-    get { objects.value.clusterName }
+    get { objects.box.value.clusterName }
     _modify { yield &objects.value.clusterName }
   }
   package var settings: PersistentMap<String, String> {
-    get { objects.value.settings.settings }
+    get { objects.box.value.settings.settings }
     _modify { yield &objects.value.settings.settings }
   }
   package var nodes: PersistentMap<NodeID, NodeDefinition> {
-    get { objects.value.nodes.nodes }
+    get { objects.box.value.nodes.nodes }
     _modify { yield &objects.value.nodes.nodes }
   }
   /// Ids that are never used again.
   package var removedNodes: TreeSet<NodeID> {
-    get { objects.value.nodes.removedNodes }
+    get { objects.box.value.nodes.removedNodes }
     _modify { yield &objects.value.nodes.removedNodes }
   }
   package var shards: PersistentMap<ShardID, ShardDefinition> {
-    get { objects.value.shards.shards }
+    get { objects.box.value.shards.shards }
     _modify { yield &objects.value.shards.shards }
   }
   /// Ids that are never used again.
   package var removedShards: TreeSet<ShardID> {
-    get { objects.value.shards.removedShards }
+    get { objects.box.value.shards.removedShards }
     _modify { yield &objects.value.shards.removedShards }
   }
   package var databases: PersistentMap<ObjectID, DatabaseDefinition> {
-    get { objects.value.namespaces.databases }
+    get { objects.box.value.namespaces.databases }
     _modify { yield &objects.value.namespaces.databases }
   }
   package var schemas: PersistentMap<ObjectID, SchemaDefinition> {
-    get { objects.value.namespaces.schemas }
+    get { objects.box.value.namespaces.schemas }
     _modify { yield &objects.value.namespaces.schemas }
   }
   package var tables: PersistentMap<ObjectID, TableDefinition> {
-    get { objects.value.relations.tables }
+    get { objects.box.value.relations.tables }
     _modify { yield &objects.value.relations.tables }
   }
   package var indexes: PersistentMap<ObjectID, IndexDefinition> {
-    get { objects.value.relations.indexes }
+    get { objects.box.value.relations.indexes }
     _modify { yield &objects.value.relations.indexes }
   }
   package var sequences: PersistentMap<ObjectID, SequenceDefinition> {
-    get { objects.value.relations.sequences }
+    get { objects.box.value.relations.sequences }
     _modify { yield &objects.value.relations.sequences }
   }
   package var views: PersistentMap<ObjectID, ViewDefinition> {
-    get { objects.value.relations.views }
+    get { objects.box.value.relations.views }
     _modify { yield &objects.value.relations.views }
   }
   package var roles: PersistentMap<ObjectID, RoleDefinition> {
-    get { objects.value.roles.roles }
+    get { objects.box.value.roles.roles }
     _modify { yield &objects.value.roles.roles }
   }
   package var tablets: PersistentMap<TabletID, TabletDefinition> {
-    get { objects.value.tablets.tablets }
+    get { objects.box.value.tablets.tablets }
     _modify { yield &objects.value.tablets.tablets }
   }
   /// An object's version: the index of the record that last changed it. Compared by `Precondition`.
   package var versions: PersistentMap<ObjectID, UInt64> {
-    get { objects.value.versions }
+    get { objects.box.value.versions }
     _modify { yield &objects.value.versions }
   }
   // Derived from the maps above by `applying`, for fast lookups.
 
   /// Tables, views, sequences and indexes share one namespace per schema, as in PostgreSQL.
   package var relationNames: PersistentMap<RelationKey, ObjectID> {
-    get { objects.value.relations.relationNames }
+    get { objects.box.value.relations.relationNames }
     _modify { yield &objects.value.relations.relationNames }
   }
   package var schemaNames: PersistentMap<String, ObjectID> {
-    get { objects.value.namespaces.schemaNames }
+    get { objects.box.value.namespaces.schemaNames }
     _modify { yield &objects.value.namespaces.schemaNames }
   }
   package var roleNames: PersistentMap<String, ObjectID> {
-    get { objects.value.roles.roleNames }
+    get { objects.box.value.roles.roleNames }
     _modify { yield &objects.value.roles.roleNames }
   }
   /// Ascending.
   package var tabletsOfTable: PersistentMap<ObjectID, [TabletID]> {
-    get { objects.value.tablets.tabletsOfTable }
+    get { objects.box.value.tablets.tabletsOfTable }
     _modify { yield &objects.value.tablets.tabletsOfTable }
   }
   /// Tablets of mirror tables, and those with an automatic mirror.
-  package var mirrors: TreeSet<TabletID> {
-    get { objects.value.tablets.mirrors }
-    _modify { yield &objects.value.tablets.mirrors }
-  }
+  package var mirrors: TreeSet<TabletID> { objects.box.value.tablets.mirrors }
   /// The number of tablets on a shard, including copies of mirror tables; no entry for none.
-  package var tabletCounts: PersistentMap<ShardID, Int> {
-    get { objects.value.tablets.tabletCounts }
-    _modify { yield &objects.value.tablets.tabletCounts }
-  }
+  package var tabletCounts: PersistentMap<ShardID, Int> { objects.box.value.tablets.tabletCounts }
   /// Partitions of a partitioned table, in order of creation.
   package var partitionsOfTable: PersistentMap<ObjectID, [ObjectID]> {
-    get { objects.value.relations.partitionsOfTable }
+    get { objects.box.value.relations.partitionsOfTable }
     _modify { yield &objects.value.relations.partitionsOfTable }
   }
   /// Indexes of a table, in order of creation.
   package var indexesOfTable: PersistentMap<ObjectID, [ObjectID]> {
-    get { objects.value.relations.indexesOfTable }
+    get { objects.box.value.relations.indexesOfTable }
     _modify { yield &objects.value.relations.indexesOfTable }
   }
 
   /// Tables with foreign keys that refer to a table, ascending.
-  package var referencingTables: PersistentMap<ObjectID, [ObjectID]> {
-    get { objects.value.relations.referencingTables }
-    _modify { yield &objects.value.relations.referencingTables }
-  }
+  package var referencingTables: PersistentMap<ObjectID, [ObjectID]> { objects.box.value.relations.referencingTables }
   /// The table that declares a foreign key, by the key's id.
-  package var tableOfForeignKey: PersistentMap<ObjectID, ObjectID> {
-    get { objects.value.relations.tableOfForeignKey }
-    _modify { yield &objects.value.relations.tableOfForeignKey }
-  }
+  package var tableOfForeignKey: PersistentMap<ObjectID, ObjectID> { objects.box.value.relations.tableOfForeignKey }
 
   /// Tables of a table group, without partitions, in order of creation.
-  package var tablesOfGroup: PersistentMap<String, [ObjectID]> {
-    get { objects.value.relations.tablesOfGroup }
-    _modify { yield &objects.value.relations.tablesOfGroup }
-  }
+  package var tablesOfGroup: PersistentMap<String, [ObjectID]> { objects.box.value.relations.tablesOfGroup }
 
   /// The table or partition of a tablet, with its schema; nil: it was dropped.
   package func tableName(of tablet: TabletID) -> String? {
@@ -262,16 +230,17 @@ extension Image {
 /// A value behind a reference, with copy on write.
 private struct Boxed<Value: Sendable & Equatable>: Sendable, Equatable {
   /// Unchecked: changed only while there is no other reference.
-  private final class Box: @unchecked Sendable {
+  final class Box: @unchecked Sendable {
     var value: Value
     init(_ value: Value) { self.value = value }
   }
-  private var box: Box
+  /// Reading a field through the box copies only that field, also without the optimizer. Changes go through `value`.
+  private(set) var box: Box
 
   init(_ value: Value) { box = Box(value) }
 
   var value: Value {
-    _read { yield box.value }
+    get { box.value }
     _modify {
       if !isKnownUniquelyReferenced(&box) { box = Box(box.value) }
       yield &box.value

@@ -191,7 +191,7 @@ package enum TypeCommand: Sendable, Hashable {
 
 extension Image {
   /// See `TypeTable.described`.
-  package func described(_ type: SQLType) -> SQLType { parts.types.described(type) }
+  package func described(_ type: SQLType) -> SQLType { typeTable.described(type) }
 
   /// The user's type of that name.
   package func type(named name: String, in schemaID: ObjectID) -> TypeDefinition? {
