@@ -1,4 +1,3 @@
-import EventLoop
 import Metadata
 import ProtocolMetadata
 
@@ -25,10 +24,5 @@ package struct MetadataFollower: Sendable, Hashable {
     leaderID = wire.leaderNodeID == 0 ? nil : NodeID(rawValue: wire.leaderNodeID)
     contactMilliseconds = wire.hasContactMilliseconds ? wire.contactMilliseconds : nil
     heardAt = time
-  }
-
-  /// How old its data may be by now; nil: not known.
-  package var stalenessMilliseconds: UInt64? {
-    contactMilliseconds.map { $0 + (Loop.now - min(heardAt, Loop.now)) / 1_000_000 }
   }
 }

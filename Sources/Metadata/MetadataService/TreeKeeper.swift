@@ -118,13 +118,6 @@ final class TreeKeeper {
 
   // MARK: - Proofs
 
-  /// Why there is no proof.
-  enum ProofFailure: Error {
-    case noRecord
-    case file(TreeFile.Failure)
-    case stopped
-  }
-
   /// The head with this many records, at most those of the image.
   func head(count: UInt64, of image: Image) async throws(RPCError) -> LogHead {
     if count == image.tree.count, let head = image.head { return head }

@@ -82,9 +82,6 @@ package final class MySQLConnection: @unchecked Sendable {
     shutdown(socket, Int32(SHUT_RDWR))
   }
 
-  /// The session's number on the server, as KILL takes it.
-  package var sessionID: UInt64 { UInt64(mysql_thread_id(handle)) }
-
   package var usesTLS: Bool { mysql_get_ssl_cipher(handle) != nil }
 
   /// The number of warnings of the last statement.

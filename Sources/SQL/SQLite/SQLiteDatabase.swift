@@ -177,8 +177,6 @@ package final class SQLiteDatabase {
 
   /// Rows changed by the last INSERT, UPDATE or DELETE.
   package var changes: Int { Int(sqlite3_changes64(handle.pointer)) }
-  /// Rows changed since the connection was opened.
-  package var totalChanges: Int { Int(sqlite3_total_changes64(handle.pointer)) }
   /// The declared type and the collation of a table's column.
   package func column(_ name: String, of table: String) throws(SQLiteError) -> (type: String, collation: String) {
     var (type, collation): (UnsafePointer<CChar>?, UnsafePointer<CChar>?)

@@ -14,14 +14,6 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let warning = SQLState("01000")
   /// 02000: no data.
   package static let noData = SQLState("02000")
-  /// 08000: connection exception.
-  package static let connectionException = SQLState("08000")
-  /// 08001: client unable to establish connection.
-  package static let clientUnableToEstablishConnection = SQLState("08001")
-  /// 08003: connection does not exist.
-  package static let connectionDoesNotExist = SQLState("08003")
-  /// 08004: server rejected connection.
-  package static let serverRejectedConnection = SQLState("08004")
   /// 08006: connection failure.
   package static let connectionFailure = SQLState("08006")
   /// 08007: transaction resolution unknown.
@@ -46,24 +38,16 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let datetimeFieldOverflow = SQLState("22008")
   /// 22009: invalid time zone displacement value.
   package static let invalidTimeZoneDisplacementValue = SQLState("22009")
-  /// 22010: invalid indicator parameter value.
-  package static let invalidIndicatorParameterValue = SQLState("22010")
   /// 22011: substring error.
   package static let substringError = SQLState("22011")
   /// 22012: division by zero.
   package static let divisionByZero = SQLState("22012")
-  /// 22013: invalid preceding or following size.
-  package static let invalidPrecedingOrFollowingSize = SQLState("22013")
   /// 22014: invalid argument for ntile.
   package static let invalidArgumentForNtile = SQLState("22014")
   /// 22015: interval field overflow.
   package static let intervalFieldOverflow = SQLState("22015")
   /// 22016: invalid argument for nth value.
   package static let invalidArgumentForNthValue = SQLState("22016")
-  /// 22018: invalid character value for cast.
-  package static let invalidCharacterValueForCast = SQLState("22018")
-  /// 22019: invalid escape character.
-  package static let invalidEscapeCharacter = SQLState("22019")
   /// 2201B: invalid regular expression.
   package static let invalidRegularExpression = SQLState("2201B")
   /// 2201E: invalid argument for logarithm.
@@ -82,20 +66,10 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let invalidParameterValue = SQLState("22023")
   /// 22025: invalid escape sequence.
   package static let invalidEscapeSequence = SQLState("22025")
-  /// 22026: string data length mismatch.
-  package static let stringDataLengthMismatch = SQLState("22026")
   /// 2202E: array subscript error.
   package static let arraySubscriptError = SQLState("2202E")
-  /// 2202G: invalid tablesample repeat.
-  package static let invalidTablesampleRepeat = SQLState("2202G")
-  /// 2202H: invalid tablesample argument.
-  package static let invalidTablesampleArgument = SQLState("2202H")
-  /// 22030: duplicate JSON object key value.
-  package static let duplicateJSONObjectKeyValue = SQLState("22030")
   /// 22032: invalid JSON text.
   package static let invalidJSONText = SQLState("22032")
-  /// 22P01: floating point exception.
-  package static let floatingPointException = SQLState("22P01")
   /// 22P02: invalid text representation.
   package static let invalidTextRepresentation = SQLState("22P02")
   /// 22P03: invalid binary representation.
@@ -104,8 +78,6 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let badCopyFileFormat = SQLState("22P04")
   /// 22P05: untranslatable character.
   package static let untranslatableCharacter = SQLState("22P05")
-  /// 23000: integrity constraint violation.
-  package static let integrityConstraintViolation = SQLState("23000")
   /// 23502: not null violation.
   package static let notNullViolation = SQLState("23502")
   /// 23503: foreign key violation.
@@ -116,8 +88,6 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let checkViolation = SQLState("23514")
   /// 23P01: exclusion violation.
   package static let exclusionViolation = SQLState("23P01")
-  /// 24000: invalid cursor state.
-  package static let invalidCursorState = SQLState("24000")
   /// 25000: invalid transaction state.
   package static let invalidTransactionState = SQLState("25000")
   /// 25001: active SQL transaction.
@@ -128,8 +98,6 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let noActiveSQLTransaction = SQLState("25P01")
   /// 25P02: in failed SQL transaction.
   package static let inFailedSQLTransaction = SQLState("25P02")
-  /// 25P03: idle in transaction session timeout.
-  package static let idleInTransactionSessionTimeout = SQLState("25P03")
   /// 26000: invalid SQL statement name.
   package static let invalidSQLStatementName = SQLState("26000")
   /// 28000: invalid authorization specification.
@@ -138,8 +106,6 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let invalidPassword = SQLState("28P01")
   /// 2BP01: dependent objects still exist.
   package static let dependentObjectsStillExist = SQLState("2BP01")
-  /// 2D000: invalid transaction termination.
-  package static let invalidTransactionTermination = SQLState("2D000")
   /// 34000: invalid cursor name.
   package static let invalidCursorName = SQLState("34000")
   /// 3B001: invalid savepoint specification.
@@ -214,14 +180,8 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let duplicateTable = SQLState("42P07")
   /// 42P08: ambiguous parameter.
   package static let ambiguousParameter = SQLState("42P08")
-  /// 42P09: ambiguous alias.
-  package static let ambiguousAlias = SQLState("42P09")
   /// 42P10: invalid column reference.
   package static let invalidColumnReference = SQLState("42P10")
-  /// 42P11: invalid cursor definition.
-  package static let invalidCursorDefinition = SQLState("42P11")
-  /// 42P12: invalid database definition.
-  package static let invalidDatabaseDefinition = SQLState("42P12")
   /// 42P13: invalid function definition.
   package static let invalidFunctionDefinition = SQLState("42P13")
   /// 42P15: invalid schema definition.
@@ -268,32 +228,22 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let cantChangeRuntimeParameter = SQLState("55P02")
   /// 55P03: lock not available.
   package static let lockNotAvailable = SQLState("55P03")
-  /// 57000: operator intervention.
-  package static let operatorIntervention = SQLState("57000")
   /// 57014: query canceled.
   package static let queryCanceled = SQLState("57014")
   /// 57P01: admin shutdown.
   package static let adminShutdown = SQLState("57P01")
-  /// 57P02: crash shutdown.
-  package static let crashShutdown = SQLState("57P02")
   /// 57P03: cannot connect now.
   package static let cannotConnectNow = SQLState("57P03")
   /// 57P04: database dropped.
   package static let databaseDropped = SQLState("57P04")
-  /// 57P05: idle session timeout.
-  package static let idleSessionTimeout = SQLState("57P05")
   /// 58000: system error.
   package static let systemError = SQLState("58000")
   /// 58030: io error.
   package static let ioError = SQLState("58030")
   /// 58P01: undefined file.
   package static let undefinedFile = SQLState("58P01")
-  /// P0001: raise exception.
-  package static let raiseException = SQLState("P0001")
   /// XX000: internal error.
   package static let internalError = SQLState("XX000")
   /// XX001: data corrupted.
   package static let dataCorrupted = SQLState("XX001")
-  /// XX002: index corrupted.
-  package static let indexCorrupted = SQLState("XX002")
 }

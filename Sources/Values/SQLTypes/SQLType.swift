@@ -254,16 +254,12 @@ extension SQLType {
   package static let boolArray = SQLType(oid: 1000)
   /// The type `bytea[]`.
   package static let byteaArray = SQLType(oid: 1001)
-  /// The type `char[]`.
-  package static let charArray = SQLType(oid: 1002)
   /// The type `name[]`.
   package static let nameArray = SQLType(oid: 1003)
   /// The type `int2[]`.
   package static let int2Array = SQLType(oid: 1005)
   /// The type `int4[]`.
   package static let int4Array = SQLType(oid: 1007)
-  /// The type `regproc[]`.
-  package static let regprocArray = SQLType(oid: 1008)
   /// The type `text[]`.
   package static let textArray = SQLType(oid: 1009)
   /// The type `bpchar[]`.
@@ -278,8 +274,6 @@ extension SQLType {
   package static let float8Array = SQLType(oid: 1022)
   /// The type `oid[]`.
   package static let oidArray = SQLType(oid: 1028)
-  /// The type `aclitem[]`.
-  package static let aclitemArray = SQLType(oid: 1034)
   /// The type `timetz[]`.
   package static let timetzArray = SQLType(oid: 1270)
   /// The type `timestamp[]`.
@@ -294,16 +288,10 @@ extension SQLType {
   package static let intervalArray = SQLType(oid: 1187)
   /// The type `numeric[]`.
   package static let numericArray = SQLType(oid: 1231)
-  /// The type `regclass[]`.
-  package static let regclassArray = SQLType(oid: 2210)
-  /// The type `regtype[]`.
-  package static let regtypeArray = SQLType(oid: 2211)
   /// The type `record[]`.
   package static let recordArray = SQLType(oid: 2287)
   /// The type `uuid[]`.
   package static let uuidArray = SQLType(oid: 2951)
-  /// The type `json[]`.
-  package static let jsonArray = SQLType(oid: 199)
   /// The type `jsonb[]`.
   package static let jsonbArray = SQLType(oid: 3807)
 }

@@ -5,7 +5,6 @@ package struct DecimalMagnitude: Sendable, Hashable {
   package private(set) var limbs: [UInt32]
 
   static let base: UInt64 = 1_000_000_000
-  static let digitsPerLimb = 9
   static let smallPowers: [UInt32] = [
     1, 10, 100, 1000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000,
   ]

@@ -285,7 +285,6 @@ private struct NumberBuilder {
   private var fractionPlace = 0
   private var afterPoint = false
   private var hasStarted = false
-  private var signWritten = false
 
   init(template: NumberTemplate, isNegative: Bool, overflows: Bool, integer: [UInt8], fraction: [UInt8]) {
     self.template = template
