@@ -6,22 +6,24 @@ import PackageDescription
 /// Swift 6 language mode for all; a warning is an error.
 let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)]
 
-/// Debug builds check at run time that accesses do not overlap and that closures run on their actor. Release builds save
-/// that time.
+/// Whether this is the quick build of tools/build: no target is optimized, and all checks at run time are on.
+///
+/// It uses SwiftPM's release configuration, which compiles each target as a whole. That takes less time than the debug configuration
+/// does for single files, and no object can outlive a change of a type's layout.
+let isQuick = Context.environment["KUNLOG_QUICK"] != nil
+
+/// The optimized build does not check at run time that accesses do not overlap and that closures run on their actor.
 let unchecked = inRelease("-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation")
 
-/// A target's interface is then the same with and without the optimizer, so its users need no new build when that or a
-/// function's body changes. No speed is lost: `package` functions are never inlined into other targets.
-let steadyInterface = inRelease("-disable-cmo", "-Xfrontend", "-import-module", "-Xfrontend", "SwiftOnoneSupport")
+/// A target's interface stays the same when a function's body changes, so its users need no new build. No speed is lost:
+/// `package` functions are never inlined into other targets.
+let steadyInterface = inRelease("-disable-cmo")
 
 /// Lets the linker put the functions that run most often side by side; see `linking`.
 let movableFunctions = inRelease("-Xfrontend", "-function-sections")
 
 /// For what runs seldom. It builds four times as fast as optimized code.
 let unoptimized = inRelease("-Onone")
-
-/// For what somebody is working on: without the optimizer, and only the files that a change concerns.
-let incremental = unoptimized + inRelease("-no-whole-module-optimization", "-incremental", "-enable-batch-mode")
 
 /// For what is not on the path of each row or each prepared statement. It builds in little more than half the time, because it also
 /// skips the optimizer's slowest passes. A compiler that does not know a pass ignores its name.
@@ -42,10 +44,8 @@ func skipping(_ passes: String...) -> [SwiftSetting] {
 
 func inRelease(_ flags: String...) -> [SwiftSetting] { [.unsafeFlags(flags, .when(configuration: .release))] }
 
-/// The targets that tools/build names in a variable.
-func named(in variable: String) -> [String] {
-  Context.environment[variable]?.split(separator: ",").map(String.init) ?? []
-}
+/// The targets that count the lines that run, for tools/coverage.
+let covered = Context.environment["KUNLOG_COVERED"]?.split(separator: ",").map(String.init) ?? []
 
 /// LLVM's linker needs a tenth of the default one's time. Packed relative relocations and no table of all symbols save
 /// each process 4 MB of memory. `tools/bench order` writes the list of functions (docs/design/platform.md).
@@ -61,16 +61,15 @@ let linking: [LinkerSetting] = [
 /// is compiled for it, so that the tests, which cannot be linked in this way, can share all others.
 let staticLibraries = "-static-stdlib"
 
-/// A target of this package, with the settings that all share.
+/// A target of this package. `settings` apply only to the optimized build.
 func target(
   _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = []
 ) -> Target {
-  let isCovered = named(in: "KUNLOG_COVERED").contains(name)
+  let isCovered = covered.contains(name)
   return .target(
     name: name, dependencies: dependencies,
-    swiftSettings: strict + unchecked + steadyInterface + movableFunctions + settings
-      + (named(in: "KUNLOG_UNOPTIMIZED").contains(name) ? incremental : [])
-      + (isCovered ? unoptimized + inRelease("-profile-generate", "-profile-coverage-mapping") : []),
+    swiftSettings: strict + steadyInterface + (isQuick ? unoptimized : unchecked + movableFunctions + settings)
+      + (isCovered ? inRelease("-profile-generate", "-profile-coverage-mapping") : []),
     linkerSettings: isCovered ? [.unsafeFlags(["-profile-generate"])] : [])
 }
 
@@ -724,7 +723,7 @@ let package = Package(
           "MySQLClient", "StorageModel", "StorageNode", "StorageWire", "Wrapper", arguments, logging,
           .product(name: "TOMLKit", package: "TOMLKit"),
         ],
-        swiftSettings: strict + unchecked + unoptimized + inRelease(staticLibraries),
+        swiftSettings: strict + unoptimized + inRelease(staticLibraries) + (isQuick ? [.define("QUICK")] : unchecked),
         linkerSettings: linking + [.unsafeFlags([staticLibraries], .when(configuration: .release))]),
       tests("SimulatorTests", ["SegmentedLog", "Simulator"]),
     ],
@@ -732,8 +731,8 @@ let package = Package(
   swiftLanguageModes: [.v6])
 
 // SwiftPM builds a target again only if a direct dependency has changed, but a struct's layout also reaches indirect users.
-// So tools/build makes every dependency a direct one.
-if Context.environment["KUNLOG_INDIRECT_DEPENDENCIES"] != nil {
+// So every dependency becomes a direct one, except for the tools that check and draw the declared ones.
+if Context.environment["KUNLOG_DECLARED_DEPENDENCIES"] == nil {
   func names(_ dependencies: [Target.Dependency]) -> [String] {
     dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
   }

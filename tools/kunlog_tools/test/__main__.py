@@ -1,4 +1,4 @@
-"""Runs every check that main must pass: the lint, the usual tests on the release build, and a share of the long tests and
+"""Runs every check that main must pass: the lint, the usual tests on the quick build, and a share of the long tests and
 mutants. The commit chooses the share. Nothing gets a second try.
 
   tools/test RaftTests check-sessions    only these
@@ -39,10 +39,6 @@ BACKGROUND = [
 ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
 # These need both cores, so they run when all others have ended.
 ALONE = {"ClusterTests", "long", "counts"}
-# The part `assertions` leaves these out, because they take too long with unoptimized nodes. check-sessions runs such nodes.
-WITH_PROCESSES = {"ClusterTests", "MetaFaultTests"}
-# Without the optimizer, the large tests of these keep the shared event loop busy until others miss their deadlines.
-ONE_AT_A_TIME = {"MetadataServiceTests", "SQLTests"}
 
 
 def scripts(program: str) -> Checks:
@@ -162,10 +158,12 @@ class Run:
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda lane: self.lane(lane, suffix), lanes))
 
-    def stages(self, checks: Checks, is_debug: bool) -> None:
-        """Builds the tests if a check needs them, and runs the checks."""
-        suffix = ".debug" if is_debug else ""
-        compiler = {"build-tests": ["tools/build", "--only-tests", *(["--debug"] if is_debug else [])]}
+    def stages(self, arguments: argparse.Namespace, suffix: str = "") -> None:
+        """Builds the program, and the tests if a check needs them, and runs the checks."""
+        options = [] if arguments.optimized else ["--quick"]
+        built = build(*options)
+        checks = commands(arguments, built.with_name(TEST_PROGRAM), os.environ.setdefault("KUNLOG_PROGRAM", str(built)))
+        compiler = {"build-tests": ["tools/build", "--only-tests", *options]}
         needs_tests = bool(only(checks, {*test_targets(), "long"}))
         self.lanes([only(checks, EARLY), yielding(compiler if needs_tests else {}, 15)], suffix)
         foreground = only(checks, set(checks).difference(EARLY, ALONE, *BACKGROUND))
@@ -190,7 +188,7 @@ def summary(outcomes: list[Outcome]) -> str:
     return f"{passed} passed, {failed} failed, {sum(len(outcome.skipped) for outcome in outcomes)} skipped"
 
 
-def parse() -> argparse.Namespace:
+def parse(words: list[str]) -> argparse.Namespace:
     others = [*scripts(""), "lint", "long", "mutants", "counts", "assertions"]
     parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(others))
@@ -198,9 +196,11 @@ def parse() -> argparse.Namespace:
     amount.add_argument("--all", action="store_true", help="all long tests and mutants, counts and assertions; keeps going")
     amount.add_argument("--share", type=int, metavar="NUMBER", help=f"this share (1 to {shares.count()}) instead of the commit's")
     parser.add_argument("--long", action="store_true", help="all long tests: moves, installation, console, imports")
-    parser.add_argument("--debug", action="store_true", help="on a debug build, which also checks assertions and exclusive access")
+    kind = parser.add_mutually_exclusive_group()
+    kind.add_argument("--optimized", action="store_true", help="on the optimized build, as with --all, --long and counts")
+    kind.add_argument("--debug", action="store_true", help="on the quick build also with --long; leaves out the share's long checks")
     parser.add_argument("--keep-going", action="store_true", help="starts the other checks also after one has failed")
-    arguments = parser.parse_args()
+    arguments = parser.parse_args(words)
     if unknown := set(arguments.names) - {*test_targets(), *others}:
         parser.error(f"there is no {', '.join(sorted(unknown))}; the targets are {', '.join(test_targets())}")
     if arguments.share is not None and not 1 <= arguments.share <= shares.count():
@@ -208,29 +208,22 @@ def parse() -> argparse.Namespace:
     if arguments.debug and (arguments.all or {"assertions", "counts"} & set(arguments.names)):
         parser.error("--all, counts and assertions choose their builds themselves: leave out --debug")
     arguments.long |= arguments.all
+    arguments.optimized |= not arguments.debug and (arguments.long or "counts" in arguments.names)
     return arguments
 
 
 def check_assertions(result: Run) -> None:
-    """The tests that run in process, and one cluster under faults, on a debug build."""
-    for name in ("KUNLOG_LONG_TESTS", "KUNLOG_SQL_WRAPPERS"):
+    """The usual tests on the quick build, because the optimized one checks no assertions."""
+    for name in ("KUNLOG_LONG_TESTS", "KUNLOG_PROGRAM", "KUNLOG_SQL_WRAPPERS"):
         os.environ.pop(name, None)
-    os.environ["KUNLOG_SQL_SHARE"] = str(shares.number_of_commit())
-    program = build("--debug")
-    os.environ["KUNLOG_PROGRAM"] = str(program)
-    checks = only(targets(program.with_name(TEST_PROGRAM)), set(test_targets()) - WITH_PROCESSES)
-    for name in ONE_AT_A_TIME:
-        checks[name] = ["env", "SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=1", *checks[name]]
-    result.stages(checks, is_debug=True)
-    result.lane(only(scripts(str(program)), {"check-sessions"}), ".debug")
+    result.stages(parse(["--debug"]), ".quick")
 
 
 def main() -> int:
-    arguments = parse()
+    arguments = parse(sys.argv[1:])
     names = set(arguments.names)
     has_assertions = "assertions" in names or (arguments.all and not names)
-    is_slow = arguments.all or arguments.debug or has_assertions
-    result = Run(arguments.keep_going or arguments.all, TIMEOUT_SECONDS * (3 if is_slow else 1))
+    result = Run(arguments.keep_going or arguments.all, TIMEOUT_SECONDS * (3 if arguments.long else 1))
     LOGS.mkdir(parents=True, exist_ok=True)
     if arguments.long:
         os.environ["KUNLOG_LONG_TESTS"] = "1"
@@ -238,9 +231,7 @@ def main() -> int:
         with ThreadPoolExecutor() as pool:
             lint = pool.submit(result.lane, yielding(only(LINT, names or {"lint"}), 15))
             if not names or names - {"lint", "assertions"}:
-                built = build(*(["--debug"] if arguments.debug else []))
-                program = os.environ.setdefault("KUNLOG_PROGRAM", str(built))
-                result.stages(commands(arguments, built.with_name(TEST_PROGRAM), program), arguments.debug)
+                result.stages(arguments)
             lint.result()
         if has_assertions:
             check_assertions(result)

@@ -28,23 +28,6 @@ def build(*options: str) -> Path:
     return Path(built.stdout.strip())
 
 
-def build_tests(*options: str) -> Path:
-    """The test program."""
-    return build(*options).with_name(TEST_PROGRAM)
-
-
-def changed_targets() -> list[str]:
-    """Those with a source file that is newer than the last fully optimized build."""
-    stamp = ROOT / ".build/optimized"
-    if not stamp.exists():
-        return []
-    since = stamp.stat().st_mtime
-    paths = [path.relative_to(ROOT / "Sources") for path in (ROOT / "Sources").rglob("*.swift") if path.stat().st_mtime > since]
-    targets = set(re.findall(r'\btarget\(\s*"(\w+)"', (ROOT / "Package.swift").read_text()))
-    # A target's folder is in its area's, or directly in Sources/.
-    return sorted({name for path in paths for name in [part for part in path.parts[:2] if part in targets][-1:]})
-
-
 def swift_tests(program: Path, pattern: str) -> list[str]:
     """The command that runs the tests whose names match."""
     return [str(program), "--testing-library", "swift-testing", "--filter", pattern]

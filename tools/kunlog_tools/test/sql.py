@@ -1,4 +1,4 @@
-"""Runs the SQL files in process. Targets that have changed since the last tools/build are built without the optimizer.
+"""Runs the SQL files in process, on the quick build.
 
   tools/test-sql                          all files, in each layout, simple and prepared, and in each wrapper
   tools/test-sql triggers mysql/types     some files; `mysql` is a whole folder
@@ -21,7 +21,7 @@ from kunlog_tools import ROOT
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
 from kunlog_tools.compat.mysql import scratch_mariadb
 
-from .builds import TIMEOUT_SECONDS, build_tests, changed_targets, run, swift_tests
+from .builds import TEST_PROGRAM, TIMEOUT_SECONDS, build, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
 LAYOUTS = ["one-shard", "spread", "partitions", "pieces", "mysql-shard"]
@@ -77,14 +77,13 @@ def main() -> int:
     parser.add_argument("--record", action="store_true", help="records the named files")
     parser.add_argument("--layout", choices=LAYOUTS, default="", help="only this layout")
     parser.add_argument("--protocol", choices=PROTOCOLS, help="only this protocol")
+    parser.add_argument("--optimized", action="store_true", help="on the optimized build, which pays for a run of all files")
     arguments = parser.parse_args()
     paths = [path for name in arguments.names for path in find(name)]
     if arguments.record and not paths:
         parser.error("name the files or folders to record")
     began = time.monotonic()
-    changed = changed_targets()
-    print(f"building; without the optimizer: {', '.join(changed) or 'nothing'}", flush=True)
-    program = build_tests("--only-tests", *(["--unoptimized", ",".join(changed)] if changed else []))
+    program = build("--only-tests", *([] if arguments.optimized else ["--quick"])).with_name(TEST_PROGRAM)
     built = time.monotonic()
     for path in paths if arguments.record else []:
         record(program, path)

@@ -83,11 +83,15 @@ enum BuildInformation {
   /// What `kunlog --version` prints.
   static var text: String {
     "\(name)\nformats: feature level \(FeatureLevel.current), directory \(ClusterLayout.currentFormat), backup \(Repository.format)"
+      + (configuration == "release"
+        ? "" : "\nThis is a quick build, which is several times slower. For full speed, build with tools/build.")
   }
 
   static var configuration: String {
     #if DEBUG
       "debug"
+    #elseif QUICK
+      "quick"
     #else
       "release"
     #endif
