@@ -60,9 +60,9 @@ struct Kunlog: AsyncParsableCommand {
   }
 
   /// For tests of upgrades, undocumented: KUNLOG_FEATURE_LEVEL makes the process behave like a program of that level,
-  /// which does not know later events.
+  /// which does not know later events. A number between releases stands for the release before it.
   private static func olderLevel() -> UInt32? {
     guard let text = getenv("KUNLOG_FEATURE_LEVEL"), let level = UInt32(String(cString: text)) else { return nil }
-    return min(max(level, 1), FeatureLevel.newest)
+    return FeatureLevel.roundedDown(level)
   }
 }

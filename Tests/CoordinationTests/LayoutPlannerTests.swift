@@ -91,7 +91,6 @@ private struct Schema {
 
   @Test func aUniqueIndexIncludesWhatIsOftenReadAndNeverUpdated() throws {
     var schema = Schema()
-    schema.image.apply(.featureLevelRaised(FeatureLevel.coveringEntries), at: 1)
     schema.add("baskets", "id age")
     schema.add("lines", "id basket price state", indexed: [2], owners: [2: "baskets"])
     let lines = try #require(schema.ids["lines"].flatMap { schema.image.tables[$0] })

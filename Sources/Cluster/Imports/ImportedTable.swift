@@ -15,7 +15,7 @@ struct ImportedTable: Sendable, Equatable {
     var cascades = false
     /// PostgreSQL's: a float, or a domain of one.
     var isFloat = false
-    /// The cluster's column is a float from before feature level 24, so -0 counts as 0.
+    /// The cluster's column is a float from before feature level 29, so -0 counts as 0.
     var dropsNegativeZero = false
   }
 

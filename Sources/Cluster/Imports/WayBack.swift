@@ -115,7 +115,7 @@ struct WayBack {
     run.control.change { $0.stopMilliseconds += nowMilliseconds - decidedAt }
   }
 
-  /// Managers before feature level 22 stop the cluster's writes in the source's dialect, and hold their locks there.
+  /// Managers before feature level 29 stop the cluster's writes in the source's dialect, and hold their locks there.
   private func takeOver(_ cluster: PostgresDatabase, spare: (any Database)? = nil, problem: String = "") throws {
     try run.takeOver(run.targetAddress.connect(run.sockets), in: .reversing, problem: problem)
     try run.takeOver(cluster, spare: spare, in: .reversing, problem: problem)

@@ -4,7 +4,7 @@ import EventLoop
 import SQLTypes
 import StorageModel
 
-// Below feature level 18 a new leader waits two seconds, in which sessions take their locks again.
+// Below feature level 29 a new leader waits two seconds, in which sessions take their locks again.
 extension AdvisoryLocks {
   package struct BeforeEpochs {
     /// Another session has a lock that this one had.

@@ -35,7 +35,7 @@ package final class CatalogWriter {
 
   /// Whether definitions take effect with the commit of the running block, or of the query of several statements.
   package var definesInBlock: Bool {
-    session.isInBlock && session.services.metadata.image.featureLevel >= FeatureLevel.transactionalDefinitions
+    session.isInBlock && session.services.metadata.image.featureLevel >= FeatureLevel.definitions
   }
 
   /// Records definitions, in this role's name. In a transaction block they take effect with its commit, except those of
@@ -155,7 +155,7 @@ package final class CatalogWriter {
       session.report(
         .warning(
           .warning, "column \"\(column.name)\" of table \"\(table.name)\" drops trailing spaces",
-          detail: "Its type has a bpchar from before feature level 24. To keep the spaces, declare that type anew."))
+          detail: "Its type has a bpchar from before feature level 29. To keep the spaces, declare that type anew."))
     }
   }
 

@@ -188,7 +188,7 @@ final class ChangeEncoder {
     var (columns, named): ([(attribute: Int, type: SQLType, isKey: Bool)], [LogicalMessage.Column]) = ([], [])
     for (place, column) in zip(target.declaredOrder, target.declaredColumns) where !column.isGenerated {
       guard listed.isEmpty || listed.contains(target.attributeNumber(ofColumn: place + 1)) else { continue }
-      // A partition may have its columns in another order. Below feature level 21, `leaf` is as of the commit.
+      // A partition may have its columns in another order. Below feature level 29, `leaf` is as of the commit.
       let attribute = leaf.columnNumber(column.name).map { leaf.attributeNumber(ofColumn: $0) } ?? 0
       guard attribute > 0, let position = written.column(ofAttribute: attribute) else { continue }
       let (type, isKey) = (image.described(written.columns[position - 1].type), key?.contains(attribute) ?? true)

@@ -67,7 +67,7 @@ struct LoggedTransaction {
     if sources.last != source { sources.append(source) }
     while case let start = reader.offset, let kind = try reader.nextKind() {
       while let mark = marks.first, mark.offset <= start { begin(marks.removeFirst().label) }
-      if !usesLabels { open.label.continueBeforeLevel21(with: kind) }
+      if !usesLabels { open.label.continueInFormerOrder(with: kind) }
       try reader.nextRow(into: &row)
       if kind == .update { try reader.nextRow(into: &row) }
       add((offset + start)..<(offset + reader.offset))

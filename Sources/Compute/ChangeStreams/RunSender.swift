@@ -68,7 +68,7 @@ final class RunSender {
       if source.tablet != use.tablet { use.hasOthers = true }
       if updatesKey || run.effects.inserts { use.takes = true }
       if updatesKey || run.effects.deletes { use.gives = true }
-      // Below feature level 21, DDL may lie between the runs, so that rows cannot be recognized.
+      // Below feature level 29, DDL may lie between the runs, so that rows cannot be recognized.
       if !source.definition.isEmpty, run.metadataIndex == 0 { use.isAltered = true }
       uses[shape.targetID] = use
     }

@@ -125,10 +125,10 @@ struct AttachmentCommands {
       else { return [] }
       return image.properties(of: member.id).setting(.triggerFiring(trigger.id, own), own != state(in: parent))
     }
-    guard image.featureLevel < FeatureLevel.partitionTriggers, !commands.isEmpty else { return commands }
+    guard image.featureLevel < FeatureLevel.moreDefinitions, !commands.isEmpty else { return commands }
     let warning = SQLError(
       SQLState(rawValue: "01000"),
-      "trigger \"\(trigger.name)\" has one state for all partitions below feature level \(FeatureLevel.partitionTriggers)"
+      "trigger \"\(trigger.name)\" has one state for all partitions below feature level \(FeatureLevel.moreDefinitions)"
     )
     session.report(SQLNotice(severity: .warning, fields: warning))
     return []
@@ -156,7 +156,7 @@ struct AttachmentCommands {
     }
     let known = given.orReplace ? session.image.attachment("rule", named: name, of: table.id) : nil
     if given.runsForEachRow || known?.rule?.kind.contains(.formerRule) == true {
-      try session.requireLevel(FeatureLevel.markedRules, for: "a rule that runs for each row")
+      try session.requireLevel(FeatureLevel.moreDefinitions, for: "a rule that runs for each row")
       rule.kind.insert(.formerRule)
     }
     let rows = rule.kind.rowNames

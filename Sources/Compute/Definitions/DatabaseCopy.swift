@@ -32,7 +32,7 @@ struct DatabaseCopy {
     guard let role = caller.image.roles[caller.roleID], caller.image.acts(role.id, as: template.ownerID) else {
       throw SQLError(.insufficientPrivilege, "permission denied to copy database \"\(template.name)\"")
     }
-    try caller.requireLevel(FeatureLevel.databaseCopies, for: "copying a database")
+    try caller.requireLevel(FeatureLevel.moreDefinitions, for: "copying a database")
     if let obstacle = script.obstacle { throw SQLError(.featureNotSupported, "cannot copy \(obstacle)") }
     let database = try await define(creation)
     let source = try CopySession(in: template, as: role, for: caller, scope)

@@ -323,7 +323,7 @@ final class TableAlteration {
   /// Whether the statement must run in a transaction of its own, which locks the table, in order to change nothing if it
   /// fails.
   func needsLock(for actions: [AlterTableAction]) async throws(SQLError) -> Bool {
-    guard !session.state.isInBlock, before.featureLevel >= FeatureLevel.transactionalDefinitions else { return false }
+    guard !session.state.isInBlock, before.featureLevel >= FeatureLevel.definitions else { return false }
     if !unfilledIndexes.isEmpty { return true }
     // Writers must not see the table without its replica identity.
     if replacedIndexes.values.contains(where: { after.properties(of: id).replicaIdentity == .index($0.id) }) {

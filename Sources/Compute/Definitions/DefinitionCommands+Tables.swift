@@ -306,9 +306,9 @@ extension DefinitionCommands {
     let collated = try type.collated(
       by: session.state.planner().collation(name), ordersParts: session.image.featureLevel >= FeatureLevel.exactValues)
     if collated.collation?.isByCodePoint == false {
-      try session.requireLevel(FeatureLevel.collations, for: "collation \"\(name.last ?? "")\"")
+      try session.requireLevel(FeatureLevel.definitions, for: "collation \"\(name.last ?? "")\"")
     }
-    return session.image.featureLevel < FeatureLevel.collations ? type : collated
+    return session.image.featureLevel < FeatureLevel.definitions ? type : collated
   }
 
   private func apply(

@@ -138,7 +138,7 @@ struct GrantCommands {
     let (image, role) = (session.image, session.roleID)
     if session.isSuperuser || scope.creator != nil { return (wanted, nil) }
     if scope != .contents, let owner = image.owner(of: id), image.acts(role, as: owner) { return (wanted, nil) }
-    let recordsGrantor = session.state.dialect.tracksGrantors && image.featureLevel >= FeatureLevel.grantors
+    let recordsGrantor = session.state.dialect.tracksGrantors && image.featureLevel >= FeatureLevel.privileges
     let grantor = recordsGrantor ? image.grantor(for: role, of: wanted, on: id, scope: scope) : nil
     let options = isGrant ? image.privileges(of: role, on: id, scope: scope, toGrant: true) : []
     let part = wanted.intersection(grantor?.options ?? options)

@@ -134,7 +134,7 @@ struct InlinedFunctions {
     }
   }
 
-  /// Corrects the generated values that built-in functions from before feature level 24 have left, and so finds their duplicates.
+  /// Corrects the generated values that built-in functions from before feature level 29 have left, and so finds their duplicates.
   private func renewGeneratedColumns(of id: ObjectID) async throws(SQLError) {
     guard let table = session.image.tables[id], (try? session.catalog.checkOwner(of: .table(table))) != nil else {
       return

@@ -7,8 +7,8 @@ import SQLTree
 import SQLTypes
 import SessionCore
 
-/// A `bpchar` without a length keeps trailing blanks only from feature level 24, so a partition may differ from its parent in that.
-/// Likewise, a parent from before level 28 has bigint for `xid8`.
+/// A `bpchar` without a length keeps trailing blanks only from feature level 29, so a partition may differ from its parent in that.
+/// Likewise, a parent from before level 29 has bigint for `xid8`.
 @LoopActor
 struct PartitionTypes {
   let definitions: DefinitionCommands

@@ -110,7 +110,7 @@ struct RoleCommands {
     }
     if let flag = options.first(where: { $0.name == "inherit" }) {
       try checkMayChangeRoles()
-      if flag.text != "true" { try session.requireLevel(FeatureLevel.grantors, for: "NOINHERIT") }
+      if flag.text != "true" { try session.requireLevel(FeatureLevel.privileges, for: "NOINHERIT") }
       commands += properties.setting(.role(.noInherit), flag.text != "true")
     }
     guard let limit = options.first(where: { $0.name == "validUntil" }) else { return commands }

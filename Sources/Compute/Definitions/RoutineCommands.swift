@@ -103,7 +103,7 @@ struct RoutineCommands {
       function = function.keepingOlderTypes(in: session.image)
     }
     for type in function.arguments.map(\.type) where type.isPolymorphicRange {
-      try session.requireLevel(FeatureLevel.polymorphicRanges, for: "type \(type.displayName)")
+      try session.requireLevel(FeatureLevel.moreDefinitions, for: "type \(type.displayName)")
     }
     let known = session.image.functionNames[function.key].flatMap { session.image.functions[$0] }
     if let known, definition.orReplace {

@@ -92,7 +92,7 @@ extension TableAlteration {
     let shard = session.state.shardSession.settings
     var formats = shard.formats
     // An older replica would ignore them.
-    if session.image.featureLevel < FeatureLevel.moreFunctions { formats.modes = [] }
+    if session.image.featureLevel < FeatureLevel.revisedFunctions { formats.modes = [] }
     return RecordedSession(
       timeZone: shard.timeZone, formats: formats,
       transactionMicroseconds: session.state.shardSession.transactionTimeMicroseconds,

@@ -27,7 +27,7 @@ extension TypeCommands {
     if ["bloom", "ltree", "vector"].contains(name) {
       try session.requireLevel(FeatureLevel.textSearch, for: "extension \"\(name)\"")
     }
-    if name == "fuzzystrmatch" { try session.requireLevel(FeatureLevel.fuzzyMatching, for: "extension \"\(name)\"") }
+    if name == "fuzzystrmatch" { try session.requireLevel(FeatureLevel.revisedFunctions, for: "extension \"\(name)\"") }
     var schemaName: String?
     for option in statement.options where option.name == "schema" { schemaName = option.value.text }
     let schema = try session.catalog.allowedSchema(RelationName(schema: schemaName, name: name))

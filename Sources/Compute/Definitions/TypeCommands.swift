@@ -49,7 +49,7 @@ struct TypeCommands {
   func create(_ name: RelationName, _ kind: TypeDefinition.Kind) async throws(SQLError) {
     let schema = try session.catalog.allowedSchema(name)
     var type = TypeDefinition(schemaID: schema.id, name: name.name, ownerID: session.roleID, kind: kind)
-    if case .composite = kind { type.comparesByValue = session.image.featureLevel >= FeatureLevel.keysByValue }
+    if case .composite = kind { type.comparesByValue = session.image.featureLevel >= FeatureLevel.exactValues }
     try await session.append([.type(.create(type))])
   }
 

@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 
 // Searches a table's rows for values, which on a split table means all its pieces. A split table needs that if the index has
-// no readable global index (before feature level 21, during a build, with `global = false`), or the transaction cannot trust it.
+// no readable global index (before feature level 29, during a build, with `global = false`), or the transaction cannot trust it.
 extension UniqueKeyChecks {
   func existInRows(_ values: [Value], _ index: IndexDefinition, _ purpose: KeyStatement.IndexPurpose)
     async throws(SQLError) -> Bool

@@ -257,7 +257,7 @@ package final class LoopMembership {
 
   /// An answer that the epoch has ended leads to `fenced`.
   private func isAnswered(about epoch: UInt64, withinMilliseconds patience: Int) async -> Bool {
-    // Shards below feature level 18 do not know the question.
+    // Shards below feature level 29 do not know the question.
     guard let links, epochsIndex > 0 else { return true }
     let log = LoopActor.start { (try? await links.log.catchUp(timeoutMilliseconds: patience)).map { _ in true } }
     var questions: [@LoopActor @Sendable () async -> Bool?] = [{ await log.value }]

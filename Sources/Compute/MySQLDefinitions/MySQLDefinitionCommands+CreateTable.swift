@@ -114,7 +114,7 @@ extension MySQLDefinitionCommands {
 
   /// The options of a table that record how its partitions were declared.
   private func options(for partitioning: MySQLDefinition.Partitioning) -> [DefinitionOption] {
-    let hasNullsFirst = partitioning.strategy == .range && session.image.featureLevel >= FeatureLevel.mysqlOrders
+    let hasNullsFirst = partitioning.strategy == .range && session.image.featureLevel >= FeatureLevel.mysqlTables
     let options = [
       (MySQLTable.partitionFunctionOption, partitioning.function),
       (MySQLTable.nullsOption, hasNullsFirst ? "first" : nil),
@@ -239,7 +239,7 @@ extension MySQLDefinitionCommands {
       return type.with(collation: kept?.folding ?? (isBytewise ? .binary : session.image.available(wanted)))
     }
     let isLimited = old.map { $0.declared.stored == type && $0.stored != type } ?? false
-    let level = column.type.name == .bit ? FeatureLevel.exactColumns : FeatureLevel.applications
+    let level = column.type.name == .bit ? FeatureLevel.mysqlTables : FeatureLevel.applications
     return column.isAutoIncrement || isLimited || session.image.featureLevel < level
       ? type.withoutLargeValues : type
   }
@@ -253,11 +253,12 @@ extension MySQLDefinitionCommands {
     if type.isText, let collation = try column.collation.resolved(in: standard) { type.collation = collation }
     type = type.completed(standard)
     let staysOpen = old?.repertoire == .unicode && old?.collation?.characterSet == type.collation?.characterSet
-    if session.image.featureLevel >= FeatureLevel.exactColumns, !staysOpen { type.enforceCharacterSet() }
+    if session.image.featureLevel >= FeatureLevel.mysqlTables, !staysOpen { type.enforceCharacterSet() }
     let keepsByteOrder = column.olderOrder == .bytewise || old?.name == .uuid && old?.hasUUIDOrder == false
-    type.hasUUIDOrder = type.name == .uuid && !keepsByteOrder && session.image.featureLevel >= FeatureLevel.mysqlOrders
+    type.hasUUIDOrder = type.name == .uuid && !keepsByteOrder && session.image.featureLevel >= FeatureLevel.mysqlTables
     let staysUnlimited = column.olderOrder == .unrevised || old?.name == .timestamp && old?.isLimited == false
-    type.isLimited = type.name == .timestamp && !staysUnlimited && session.image.featureLevel >= FeatureLevel.mysqlDates
+    type.isLimited =
+      type.name == .timestamp && !staysUnlimited && session.image.featureLevel >= FeatureLevel.mysqlFunctions
     if type.name == .year, let digits = type.length, digits != 4 {
       let refusal = SQLError(
         mysql: 1818, "YEAR(\(digits)) is not supported; column '\(column.name)' can only be a YEAR(4)")
@@ -334,7 +335,7 @@ extension MySQLDefinition.Written {
     var arguments = [
       expression, .string(text.replacing("\0", with: "\\0")), .cast(.null, TypeName(type), location: -1),
     ]
-    if level >= FeatureLevel.mysqlExpressions { arguments.append(.integer(Int(level))) }
+    if level >= FeatureLevel.mysqlFunctions { arguments.append(.integer(Int(level))) }
     return .function(FunctionCall(name: ["mysql", "expression"], arguments: arguments))
   }
 }

@@ -20,12 +20,12 @@ extension MySQLDefinitionCommands {
     let owner = try self.definer(named: definer ?? kept.flatMap { image.roles[$0.ownerID]?.name }) ?? session.roleID
     var view = written
     // An older node would give the names to other columns.
-    if image.featureLevel < FeatureLevel.joinColumnOrder, MySQLParser.hasJoinsMark(view.queryText) {
+    if image.featureLevel < FeatureLevel.mysqlPrograms, MySQLParser.hasJoinsMark(view.queryText) {
       view.queryText = view.queryText.replacing(MySQLParser.joinsMark, with: "", maxReplacements: 1)
       if case .select(let query)? = try MySQLParser.parse(view: view.queryText)?.first?.statement { view.query = query }
     }
     view.query.viewCollation = 0
-    if image.featureLevel >= FeatureLevel.mysqlViews {
+    if image.featureLevel >= FeatureLevel.mysqlPrograms {
       let collation = try MySQLCollation.named(backend.variables.text("collation_connection"))
       view.queryText = MySQLParser.marking(
         view: view.queryText, with: collation, isTemptable: isTemptable ?? kept?.isTemptable ?? false)
@@ -66,7 +66,7 @@ extension MySQLDefinitionCommands {
 
   /// Whether the changes give other types to the columns of a view that can be made anew.
   private func retypesView(_ table: TableDefinition, _ changes: [MySQLDefinition.Change]) throws(SQLError) -> Bool {
-    guard changes.allSatisfy(\.keepsNames), session.image.featureLevel >= FeatureLevel.transactionalDefinitions,
+    guard changes.allSatisfy(\.keepsNames), session.image.featureLevel >= FeatureLevel.definitions,
       case let views = views(reading: table.id), !views.isEmpty,
       case let types = try MySQLTableChanges(self, table).newTypes(after: changes), !types.isEmpty
     else { return false }

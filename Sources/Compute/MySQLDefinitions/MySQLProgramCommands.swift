@@ -70,7 +70,7 @@ struct MySQLProgramCommands {
     if written.schedule != nil, try await !resolveSchedule(&definition) { return }
     let table = try written.trigger.map { trigger throws(SQLError) in try triggerTable(trigger, of: definition.name) }
     let schema = if let table { table.schemaID } else { try allowedSchema(definition.name, for: written.kind) }
-    if session.image.featureLevel >= FeatureLevel.characterSets {
+    if session.image.featureLevel >= FeatureLevel.mysqlPrograms {
       try definition.inherit(session.image.mysqlCollation(ofSchema: schema))
     }
     let function = try function(
@@ -132,11 +132,8 @@ struct MySQLProgramCommands {
   // MARK: Parts
 
   private var literalCollation: MySQLCollation? {
-    guard session.image.featureLevel >= FeatureLevel.extendedPrograms,
-      let collation = try? MySQLCollation.named(backend.variables.text("collation_connection")),
-      collation.order != MySQLCollation.standard.order || session.image.featureLevel >= FeatureLevel.characterSets
-    else { return nil }
-    return collation
+    guard session.image.featureLevel >= FeatureLevel.mysqlPrograms else { return nil }
+    return try? MySQLCollation.named(backend.variables.text("collation_connection"))
   }
 
   private func allowedSchema(_ name: RelationName, for kind: MySQLProgram.Kind) throws(SQLError) -> ObjectID {
@@ -171,9 +168,9 @@ struct MySQLProgramCommands {
       session.image.schemas[schema]?.name ?? "", quote: "\"")
     if definition.kind == .event { function.mysqlTimeZone = backend.variables.text("time_zone") }
     let program = try function.program()
-    guard !program.isExtended || session.image.featureLevel >= FeatureLevel.extendedPrograms else {
+    guard !program.isExtended || session.image.featureLevel >= FeatureLevel.mysqlPrograms else {
       throw SQLError(
-        .featureNotSupported, "this stored program needs feature level \(FeatureLevel.extendedPrograms)",
+        .featureNotSupported, "this stored program needs feature level \(FeatureLevel.mysqlPrograms)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
     let writes =

@@ -159,7 +159,7 @@ extension MySQLTableChanges {
   private func closingGaps(among former: [TableDefinition]) -> [Command] {
     let image = session.image
     // The tables of a group must keep equal bounds, and a default partition may have rows between two ranges.
-    guard image.featureLevel >= FeatureLevel.widenedPartitions, image.tableGroup(of: table) == nil,
+    guard image.featureLevel >= FeatureLevel.moreDefinitions, image.tableGroup(of: table) == nil,
       former.allSatisfy({ $0.upperBound != nil })
     else { return [] }
     var (commands, gap): ([Command], [PartitionBound.Datum]?) = ([], nil)

@@ -279,7 +279,7 @@ struct MySQLTableChanges {
   /// The index that keeps a key's prefixes unique; nil if the key gets none.
   private func prefixIndex(of key: MySQLDefinition.Key, on columns: [String]) -> CreateIndexStatement? {
     let lengths = prefixLengths(of: key, on: columns)
-    guard lengths.contains(where: { $0 != nil }), session.image.featureLevel >= FeatureLevel.exactColumns else {
+    guard lengths.contains(where: { $0 != nil }), session.image.featureLevel >= FeatureLevel.mysqlTables else {
       return nil
     }
     var parts = key.indexParts(on: columns)

@@ -325,7 +325,7 @@ extension MySQLBackend {
     let isLatin1 = value.type == .latin1Literal || value.type.hasLatin1Bytes && session.image.hasLatin1Bytes
     guard !isLatin1 || Repertoire.latin1.replacingMissing(in: text) == nil else { return .text(text) }
     var result: MySQLValue = isLatin1 ? .latin1(text) : .text(text)
-    if session.image.featureLevel >= FeatureLevel.castCollations {
+    if session.image.featureLevel >= FeatureLevel.mysqlFunctions {
       result.type = result.type.with(collation: value.type.folding)
     }
     return result

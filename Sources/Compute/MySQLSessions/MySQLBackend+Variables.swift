@@ -90,18 +90,13 @@ extension MySQLBackend {
   private static let replicaSettings = ["as_of", "max_staleness"]
 
   private func sessionSettings(for variables: MySQLVariables) throws(SQLError) -> SessionSettings {
-    let levels: KeyValuePairs = [
-      "div_precision_increment": FeatureLevel.mysqlFunctions, "default_week_format": FeatureLevel.mysqlFunctions,
-      "default_regex_flags": FeatureLevel.rareFunctions,
-    ]
-    for (name, level) in levels
-    where session.image.featureLevel < level
-      && variables.text(name) != variables.text("global." + name)
-    {
+    let level = FeatureLevel.mysqlFunctions
+    for name in ["div_precision_increment", "default_week_format", "default_regex_flags"]
+    where session.image.featureLevel < level && variables.text(name) != variables.text("global." + name) {
       throw SQLError(.featureNotSupported, "Changing '\(name)' needs feature level \(level)")
     }
-    if variables.mode.contains(.roundsTimes), session.image.featureLevel < FeatureLevel.mysqlDates {
-      throw SQLError(.featureNotSupported, "TIME_ROUND_FRACTIONAL needs feature level \(FeatureLevel.mysqlDates)")
+    if variables.mode.contains(.roundsTimes), session.image.featureLevel < FeatureLevel.mysqlFunctions {
+      throw SQLError(.featureNotSupported, "TIME_ROUND_FRACTIONAL needs feature level \(FeatureLevel.mysqlFunctions)")
     }
     // Policies and audit columns rely on the clock.
     guard variables.fixedTime == nil || variables.fixedTime == self.variables.fixedTime || session.isSuperuser else {

@@ -33,7 +33,7 @@ struct WholeNames {
   /// Runs the statement, and records the whole names of the objects that it has named.
   func recording(_ text: String, _ run: () async throws(SQLError) -> Void) async throws(SQLError) {
     let names = parsed.longNames.filter(\.isNew)
-    guard !names.isEmpty, session.image.featureLevel >= FeatureLevel.wholeNames else { return try await run() }
+    guard !names.isEmpty, session.image.featureLevel >= FeatureLevel.mysqlTables else { return try await run() }
     // The whole name of an older object stays unknown.
     let older = names.flatMap(options).filter { recorded($0) == nil }
     try await run()

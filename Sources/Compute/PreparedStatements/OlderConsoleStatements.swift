@@ -2,7 +2,7 @@ import EventLoop
 import OperationsWire
 import ProtocolOperations
 
-/// The last slow statements, at most five from each second. Only consoles from before feature level 26 show them.
+/// The last slow statements, at most five from each second. Only consoles from before feature level 29 show them.
 @LoopActor
 package final class OlderConsoleStatements {
   package static let slowMilliseconds = 100.0

@@ -8,7 +8,7 @@ package struct WrittenPieces {
 
   package mutating func noteWrite(to id: TabletID, _ image: Image) {
     guard let tableID = image.tablets[id]?.tableID, image.isSplit(tableID) || image.rowKey(of: tableID) == nil,
-      let table = image.tables[tableID], !table.isEntryTable, image.featureLevel >= FeatureLevel.displacedRows
+      let table = image.tables[tableID], !table.isEntryTable, image.featureLevel >= FeatureLevel.scaling
     else { return }
     let mayDisplace =
       image.identifyingKey(of: table).map { image.isSplit(tableID) && image.spansPieces($0) }

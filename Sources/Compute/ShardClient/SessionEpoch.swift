@@ -4,7 +4,7 @@ import EventLoop
 /// One epoch of this loop, as its sessions see it.
 @LoopActor
 package final class ServingEpoch {
-  /// 0 below feature level 18. It changes once, when the level rises.
+  /// 0 below feature level 29. It changes once, when the level rises.
   package var number: UInt64
   package var hasEnded = false
 

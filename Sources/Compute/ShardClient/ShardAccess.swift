@@ -17,7 +17,7 @@ package protocol ShardAccess: AnyObject {
   /// - Throws: 08007 if the outcome is unknown. After any other failure it is not committed.
   func commit(_ transactionID: [UInt8], on shardID: ShardID, by sender: SessionEpoch) async throws(ShardFailure)
 
-  /// The same below feature level 18. Can be repeated with the same result, as long as the shard remembers it.
+  /// The same below feature level 29. Can be repeated with the same result, as long as the shard remembers it.
   ///
   /// - Throws: `.transactionLost` if the shard does not know the transaction, because it was rolled back or the leader
   ///   failed before the commit; `.interrupted` if the outcome is unknown.
@@ -131,7 +131,7 @@ package struct ClockQuestion: Sendable, Equatable {
   var purpose: Purpose?
 
   package enum Purpose: Sendable {
-    /// The shard raises its clock to that timestamp instead of its wall clock. Since feature level 20.
+    /// The shard raises its clock to that timestamp instead of its wall clock. Since feature level 29.
     case proposes
     /// The shard raises its clock, and does nothing else.
     case onlyTells

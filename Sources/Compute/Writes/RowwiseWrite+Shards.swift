@@ -220,7 +220,7 @@ extension RowwiseWrite {
     if changes.first?.event == .update {
       fragments = fragments.map { $0.moving(changes, at: $0.positions) }
       // Older shards would take these rows for departed ones.
-      for place in fragments.indices where session.image.featureLevel >= FeatureLevel.mysqlExpressions {
+      for place in fragments.indices where session.image.featureLevel >= FeatureLevel.mysqlFunctions {
         fragments[place].movesRows = true
       }
     }

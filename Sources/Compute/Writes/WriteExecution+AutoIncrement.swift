@@ -148,7 +148,7 @@ extension WriteExecution {
   /// Follows `advance`. Keeps other loops from generating these values out of the ranges that they have reserved.
   func announce(_ values: [Int64], of id: ObjectID) async throws(SQLError) {
     let services = session.services
-    guard session.image.featureLevel >= FeatureLevel.announcedCounters, let highest = values.max(),
+    guard session.image.featureLevel >= FeatureLevel.mysqlTables, let highest = values.max(),
       values.contains(where: { services.sequences.needsAnnouncement($0, id) })
     else { return }
     try await session.waiting { () throws(SQLError) in try await services.loop.announce(highest, of: id) }

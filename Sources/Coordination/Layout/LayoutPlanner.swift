@@ -94,15 +94,8 @@ package struct LayoutPlanner {
       return own.reduce(first) { leads($1, table) > max(3, leads($0, table)) ? $1 : $0 }
     }
     if let first = own.first, origins.parent(of: origins.column(first, of: table)) != nil { return first }
-    // In an older cluster, subscribers would get an update of such a column as a delete and an insert.
-    let others = image.featureLevel < FeatureLevel.orderedChanges && isPublished(table) ? [] : usable
-    return tenant(of: table, among: others) ?? owner(of: table, among: others) ?? own.first
+    return tenant(of: table, among: usable) ?? owner(of: table, among: usable) ?? own.first
       ?? rowKey.filter(splittable.contains).max { distinctCount($0, table) ?? 0 < distinctCount($1, table) ?? 0 }
-  }
-
-  private func isPublished(_ table: TableDefinition) -> Bool {
-    let publications = Publications(of: image.schemas[table.schemaID]?.databaseID ?? WellKnown.firstDatabase, image)
-    return publications.all.contains { publications.target(of: table, in: $0) != nil }
   }
 
   /// A tenant column outside of the primary key.

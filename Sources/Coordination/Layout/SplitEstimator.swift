@@ -116,8 +116,7 @@ package struct SplitEstimator {
   }
 
   private func cover(_ index: IndexDefinition, of member: inout SplitLayout.Member) {
-    guard image.featureLevel >= FeatureLevel.coveringEntries, member.table.hasUniqueEntries(index),
-      let key = member.key,
+    guard image.featureLevel >= FeatureLevel.scaling, member.table.hasUniqueEntries(index), let key = member.key,
       var options = member.options(of: index, image), !options.includesAllColumns
     else { return }
     let chosen = CoveringColumns(

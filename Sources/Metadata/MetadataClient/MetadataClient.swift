@@ -200,9 +200,7 @@ package final class MetadataClient {
             + "with a hash other than the one known here at \(image.index)")
       }
       let new = image.applying(record)
-      guard new.featureLevel <= FeatureLevel.current else {
-        throw .outdated(FeatureLevel.outdatedText(new.featureLevel))
-      }
+      try checkLevel(of: new)
       move(to: new, by: record)
     case .summary(let summary):
       guard summary.continues(image) else {
@@ -218,10 +216,17 @@ package final class MetadataClient {
         configuration.clusterID == nil || new.clusterID == nil
           || new.clusterID == configuration.clusterID
       else { throw .malformed("an image at \(new.index) that does not continue the one at \(image.index)") }
+      try checkLevel(of: new)
       needsImage = false
       if new.index > image.index || !isReady { move(to: new, by: nil) }
       becomeReady()
     }
+  }
+
+  private func checkLevel(of new: Image) throws(MetadataError) {
+    let level = new.featureLevel
+    guard level <= FeatureLevel.current else { throw .outdated(FeatureLevel.outdatedText(level)) }
+    guard !FeatureLevel.isBetweenReleases(level) else { throw .outdated(FeatureLevel.betweenReleasesText(level)) }
   }
 
   private func end(outdated reason: String) {

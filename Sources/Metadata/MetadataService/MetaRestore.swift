@@ -30,6 +30,11 @@ package struct MetaRestore {
     members: [MetaNodeConfiguration.Member], principal: String, further: [Event] = [], index: UInt64? = nil
   ) throws(MetaNodeError) {
     self.contents = contents
+    guard !FeatureLevel.isBetweenReleases(contents.image.featureLevel) else {
+      throw MetaNodeError(
+        description: "restore this backup with release 11a5c3b, because "
+          + FeatureLevel.betweenReleasesText(contents.image.featureLevel))
+    }
     for member in members {
       if contents.image.removedNodes.contains(member.nodeID) {
         throw MetaNodeError(

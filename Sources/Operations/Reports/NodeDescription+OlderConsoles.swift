@@ -3,7 +3,7 @@ import OperationsWire
 import ProtocolOperations
 
 extension NodeDescription {
-  /// From the metrics of a compute node. Only consoles from before feature level 26 ask for this.
+  /// From the metrics of a compute node. Only consoles from before feature level 29 ask for this.
   package mutating func addStatements(from metrics: MetricSet) {
     let empty = Histogram()
     (boundSeconds, statements) = (empty.bounds.bounds.map { Double($0) * empty.bounds.scale }, empty.counts)

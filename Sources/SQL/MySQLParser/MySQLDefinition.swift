@@ -82,7 +82,7 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
 
     /// How an older column compares its values.
     package enum OlderOrder: String, Sendable {
-      /// A `_bin`, `_cs` or `uuid` column from before feature level 23, or of PostgreSQL's dialect.
+      /// A `_bin`, `_cs` or `uuid` column from before feature level 29, or of PostgreSQL's dialect.
       case bytewise
       /// See `TextCollation.former`.
       case unrevised

@@ -134,7 +134,7 @@ package struct MySQLParser {
     return text.dropFirst(endOfMarks(text)).hasPrefix("\(collationMark)\(name)*/ \(temptableMark)")
   }
 
-  /// nil for a view from before `FeatureLevel.mysqlViews`, or of PostgreSQL's dialect.
+  /// nil for a view from before `FeatureLevel.mysqlPrograms`, or of PostgreSQL's dialect.
   package static func collation(ofView text: String) -> MySQLCollation? {
     guard isView(text), case let rest = text.dropFirst(endOfMarks(text)), rest.hasPrefix(collationMark) else {
       return nil

@@ -226,7 +226,7 @@ final class Call {
       names, values.map(\.type), conflict: routine.program.conflict, tables: tables.mapValues(\.relation))
     scope.isBound = routine.function.isBound
     (scope.callCollation, scope.declaredCollations) = (collation, declaredCollations)
-    scope.formerFunctionLevel = interpreter.planner.image.formerFunctionLevel(of: routine.function)
+    scope.formerGeneration = interpreter.planner.image.formerGeneration(of: routine.function)
     if routine.program.mysql != nil {
       (scope.declaredTypes, scope.rowTable) = (routine.declaredTypes, mysql.table)
       scope.hasDatabaseCollation = routine.definition == nil || routine.definition?.databaseCollation != nil

@@ -191,7 +191,7 @@ extension Program {
 }
 
 extension MySQLType {
-  /// As the type of a variable or a result, it accepts only its character set. In programs from before level 28, it accepts all of Unicode.
+  /// As the type of a variable or a result, it accepts only its character set. In programs from before level 29, it accepts all of Unicode.
   ///
   /// - Parameter program: nil for a block that is not stored.
   func declared(in program: MySQLProgram?) -> MySQLType {

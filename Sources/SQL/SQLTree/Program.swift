@@ -135,7 +135,7 @@ package struct Program: Sendable {
   package var rowColumns: [String] = []
   /// All steps of such a program, by their `line`.
   package var steps: [Step] = []
-  /// Whether it needs `FeatureLevel.extendedPrograms`.
+  /// Whether it needs `FeatureLevel.mysqlPrograms`.
   package var isExtended = false
 
   package init() {}

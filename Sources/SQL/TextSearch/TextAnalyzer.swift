@@ -101,7 +101,7 @@ package final class TextAnalyzer {
 
   /// `websearch_to_tsquery`: words, phrases in double quotes, `or` and `-`. It has no syntax errors.
   ///
-  /// - Parameter digitEndsOr: reads `or77` as `or 77`, as indexes and checks from before feature level 22 do.
+  /// - Parameter digitEndsOr: reads `or77` as `or 77`, as indexes and checks from before feature level 29 do.
   package func webQuery(_ text: String, digitEndsOr: Bool = false) throws(SQLError) -> TextQuery? {
     func isSeparator(_ scalar: Unicode.Scalar) -> Bool {
       scalar.properties.isWhitespace || "!&|()<".unicodeScalars.contains(scalar)

@@ -44,7 +44,7 @@ package enum Transliteration {
 
   /// Latin letters and signs in ASCII, Greek letters and Ё without their marks.
   ///
-  /// - Parameter isExact: with PostgreSQL's exceptions, which indexes from before feature level 24 lack.
+  /// - Parameter isExact: with PostgreSQL's exceptions, which indexes from before feature level 29 lack.
   package static func unaccented(_ text: String, isExact: Bool = false) throws(SQLError) -> String {
     var result = ""
     for scalar in text.unicodeScalars {

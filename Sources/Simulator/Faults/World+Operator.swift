@@ -136,7 +136,7 @@ extension World {
 
   /// Replaces a node's program with another version: a newer one, or by mistake an older one.
   func changeProgram() -> Bool {
-    let program = UInt32(faultChance.between(1, UInt64(FeatureLevel.newest)))
+    let program = FeatureLevel.roundedDown(UInt32(faultChance.between(1, UInt64(FeatureLevel.newest))))
     guard let node = anyNode(where: { $0.isRunning && $0.program != program }) else { return false }
     tell("node \(node.id) gets a program of feature level \(program), the cluster is at \(versions.level)")
     crash(node, losesPower: false, restartsAfter: 300_000 + faultChance.below(1_000_000))

@@ -18,13 +18,13 @@ package struct ColumnFit: Sendable {
   /// Whether a `bigint unsigned` or `bit(64)` column takes values from 2^63 on.
   package var takesLargeValues = true
   package var replaces = Replacement.nothing
-  /// Whether it follows the rules of feature level 24. Older stored expressions do not.
+  /// Whether it follows the rules of feature level 29. Older stored expressions do not.
   package var isRevised = true
   /// MariaDB would store a date such as `2020-00-15`. Kunlog cannot, so that is an error in every mode.
   package var meetsZeroInDate = false
-  /// Empty before feature level 25.
+  /// Empty before feature level 29.
   package var dateRules: DateRules = []
-  /// Whether a double is rounded to the length of a string column, as it is from feature level 25 on.
+  /// Whether a double is rounded to the length of a string column, as it is from feature level 29 on.
   package var shortensDoubles = true
   /// Whether it fails with `valueNeedsWarning` instead of warning.
   private var isProbing = false
@@ -60,7 +60,7 @@ package struct ColumnFit: Sendable {
   /// Stands for the column in a CAST.
   package static let cast = "CAST"
 
-  /// The third last argument of `_fit` is 0 to warn, 1 for strict mode, or this. Since feature level 15.
+  /// The third last argument of `_fit` is 0 to warn, 1 for strict mode, or this. Since feature level 17.
   package static let probing: Int64 = 2
 
   /// All arguments of `_fit`, as they would be in strict mode.

@@ -9,7 +9,7 @@ package struct DateRules: OptionSet, Sendable {
   package static let strict = DateRules(rawValue: 1)
   /// MariaDB would return a date such as `2024-02-00`, which Kunlog cannot represent.
   package static let zeroInDate = DateRules(rawValue: 2)
-  /// Unusual texts and numbers are read as in MariaDB. This rule and the following ones begin at feature level 25.
+  /// Unusual texts and numbers are read as in MariaDB.
   package static let revised = DateRules(rawValue: 4)
   /// Extra digits of a second are rounded, not cut off.
   package static let rounding = DateRules(rawValue: 8)
@@ -19,9 +19,9 @@ package struct DateRules: OptionSet, Sendable {
   package static let cast = DateRules(rawValue: 32)
   /// A column takes only `MySQLMoment.instants`.
   package static let limited = DateRules(rawValue: 64)
-  /// The year 0 has no February 29. Columns have this rule from feature level 26 on, and functions from 27.
+  /// The year 0 has no February 29.
   package static let commonYearZero = DateRules(rawValue: 1 << 10)
-  /// A comparison of timestamps takes a cast to `date`, and so ignores its time. From feature level 27 on.
+  /// A comparison of timestamps takes a cast to `date`, and so ignores its time.
   package static let wholeDays = DateRules(rawValue: 1 << 11)
 
   /// Whether a count of days or seconds can lead to this timestamp. MariaDB cannot count into the year 0.

@@ -28,11 +28,11 @@ package struct MySQLType: Sendable, Hashable {
   package var followsUpdates = false
   /// A generated column was declared without STORED. It is stored all the same.
   package var isVirtual = false
-  /// Columns from before feature level 21 accept all of Unicode, whatever their character set.
+  /// Columns from before feature level 29 accept all of Unicode, whatever their character set.
   package var repertoire = Repertoire.unicode
-  /// A `uuid` column has MariaDB's order. Those from before feature level 23 sort by their bytes.
+  /// A `uuid` column has MariaDB's order. Those from before feature level 29 sort by their bytes.
   package var hasUUIDOrder = false
-  /// A `timestamp` column has MariaDB's range, and reads local times as MariaDB does. Since feature level 25.
+  /// A `timestamp` column has MariaDB's range, and reads local times as MariaDB does. Since feature level 29.
   package var isLimited = false
   package var cast: Cast?
 

@@ -1,7 +1,7 @@
 import MySQLValues
 import SQLTypes
 
-/// MySQL's less used functions, from feature level 25 on. SQLite calls them through `mysql_rare`.
+/// MySQL's less used functions, from feature level 29 on. SQLite calls them through `mysql_rare`.
 package enum RareMySQLFunctions {
   package static let all =
     XMLFunctions.all + DynamicColumnFunctions.all + TextFormFunctions.all + written

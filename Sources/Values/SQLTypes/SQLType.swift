@@ -196,8 +196,8 @@ extension SQLType {
     guard isOfExtension else { return nil }
     return (elementType ?? self) == .lquery ? "ltree" : (elementType ?? self).entry?.name
   }
-  /// Whether the type, or that of its elements, needs feature level 15.
-  package var isOfLevel15: Bool {
+  /// Whether the type, or that of its elements, needs feature level 17.
+  package var isOfLevel17: Bool {
     let own = (elementType ?? self).base
     return own.entry?.typtype == "m"
       || [.tsvector, .tsquery, .regconfig, .regdictionary, .bit, .varbit, .money, .point, .xml].contains(own)

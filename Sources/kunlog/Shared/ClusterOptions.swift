@@ -115,7 +115,7 @@ struct ClusterOptions: ParsableArguments {
     let limit = LoopTimer(afterMilliseconds: timeoutMilliseconds) { client.stop() }
     await client.ready()
     limit.cancel()
-    if let reason = client.outdated { throw ValidationError("This program is too old: \(reason)") }
+    if let reason = client.outdated { throw ValidationError("This program does not match the cluster: \(reason)") }
     guard client.isReady else {
       let names = client.configuration.endpoints.map(\.description).joined(separator: ", ")
       throw ValidationError(

@@ -1,4 +1,5 @@
 import Metadata
+import MetadataDecisions
 import MetadataLog
 import MetadataWire
 import SQLTypes
@@ -31,6 +32,28 @@ import Testing
     try fixture.append(.setSetting(name: "a", value: "b"))
     try fixture.commit()
     #expect(try fixture.follower().image == fixture.leader.image)
+  }
+
+  @Test(arguments: [(UInt32(0), UInt32(1)), (2, 2), (6, 3), (16, 7), (17, 17), (28, 17), (29, 29)])
+  func `A number between releases stands for the program of the release before it`(number: UInt32, level: UInt32) {
+    #expect(FeatureLevel.roundedDown(number) == level)
+  }
+
+  @Test func `The level cannot be raised to a number between releases`() throws {
+    let image = try LogFixture(understands: 17).leader.image
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(20)])
+    let refusal = #expect(throws: Rejection.self) { try decide(request, image).get() }
+    #expect(refusal?.message == "no release has feature level 20")
+  }
+
+  @Test func `A level between releases is replayed, but nothing is decided until a later record leaves it`() throws {
+    var image = try LogFixture(understands: 17).leader.image
+    let request = AppendRequest(principal: "tester", commands: [.setSetting(name: "a", value: "b")])
+    image.apply(.featureLevelRaised(20), at: 2)
+    let refusal = #expect(throws: Rejection.self) { [image] in try decide(request, image).get() }
+    #expect(refusal?.message.contains("level 20, which no release has: start all nodes with release 11a5c3b") == true)
+    image.apply(.featureLevelRaised(29), at: 3)
+    #expect(try decide(request, image).get() == [.settingChanged(name: "a", value: "b")])
   }
 
   @Test func anEventThatAnOlderProgramDoesNotKnowEndsItBeforeItsStateChanges() throws {

@@ -65,8 +65,8 @@ import Testing
   @Test func `Loops get epochs with the feature level, and are fenced when they fail or are removed`() throws {
     var fixture = try fixture()
     fixture.image.featureLevel = 17
-    #expect(fixture.rejection(.node(.beginEpoch(loop: node)))?.message.contains("need feature level 18") == true)
-    try fixture.append(.raiseFeatureLevel(18))
+    #expect(fixture.rejection(.node(.beginEpoch(loop: node)))?.message.contains("need feature level 29") == true)
+    try fixture.append(.raiseFeatureLevel(29))
     #expect(fixture.image.epochs.live.map(\.loop) == [node, node.loop(1), node.loop(2)])
     try fixture.append(.node(.setLoops(node, count: 2)))
     #expect(fixture.image.epochs.live.map(\.loop) == [node, node.loop(1)])

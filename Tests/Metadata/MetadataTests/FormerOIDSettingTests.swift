@@ -4,22 +4,22 @@ import Testing
 
 @Suite struct FormerOIDSettingTests {
   @Test(arguments: [(SQLType.int4, String?.none), (.oid, "on"), (.oidArray, "on"), (.regclass, "on")])
-  func `The rise to feature level 22 records whether a table stores oids`(type: SQLType, setting: String?) throws {
+  func `The rise to feature level 29 records whether a table stores oids`(type: SQLType, setting: String?) throws {
     var fixture = try Fixture.cluster()
-    fixture.image.featureLevel = 21
+    fixture.image.featureLevel = 17
     try fixture.append(.createTable(draft("t", [ColumnDraft(name: "c", type: type)])))
-    try fixture.append(.raiseFeatureLevel(22))
+    try fixture.append(.raiseFeatureLevel(29))
     #expect(fixture.image.settings["sql.former_oids"] == setting)
   }
 
   @Test(arguments: [(SQLType.numeric, false), (.numrange, true)])
-  func `The rise to feature level 23 records the keys that compare bytes`(type: SQLType, isFormer: Bool) throws {
+  func `The rise to feature level 29 records the keys that compare bytes`(type: SQLType, isFormer: Bool) throws {
     var fixture = try Fixture.cluster()
-    fixture.image.featureLevel = 22
+    fixture.image.featureLevel = 17
     var table = draft("t", [ColumnDraft(name: "c", type: type)])
     table.keys = [KeyDraft(kind: .unique, columns: ["c"])]
     try fixture.append(.createTable(table))
-    try fixture.append(.raiseFeatureLevel(23))
+    try fixture.append(.raiseFeatureLevel(29))
     let index = try #require(fixture.image.indexes.values.first { $0.name == "t_c_key" })
     #expect(fixture.image.settings["sql.former_keys"] == (isFormer ? String(index.id.rawValue) : nil))
   }
@@ -27,29 +27,29 @@ import Testing
   @Test(arguments: [
     ("LOWER(c)", true), ("(c ~ 'a')::text", true), ("regexp_replace(c, 'a', '')", true), ("c || 'a'", false),
   ])
-  func `The rise to feature level 24 records the databases that store results of text functions`(
+  func `The rise to feature level 29 records the databases that store results of text functions`(
     expression: String, isFormer: Bool
   ) throws {
     var fixture = try Fixture.cluster()
-    fixture.image.featureLevel = 23
+    fixture.image.featureLevel = 17
     var generated = ColumnDraft(name: "g", type: .text)
     (generated.defaultExpression, generated.isGenerated) = (expression, true)
     try fixture.append(.createTable(draft("t", [ColumnDraft(name: "c", type: .text), generated])))
-    try fixture.append(.raiseFeatureLevel(24))
+    try fixture.append(.raiseFeatureLevel(29))
     let listed = isFormer ? String(WellKnown.firstDatabase.rawValue) : nil
     #expect(fixture.image.settings["sql.former_text_functions"] == listed)
   }
 
-  @Test func `The rise to feature level 23 records the existing rules, and no later ones`() throws {
+  @Test func `The rise to feature level 29 records the existing rules, and no later ones`() throws {
     var fixture = try Fixture.cluster()
-    fixture.image.featureLevel = 22
+    fixture.image.featureLevel = 17
     try fixture.append(.createTable(draft("t", [ColumnDraft(name: "c", type: .int4)])))
     let table = try #require(fixture.image.tables.values.first { $0.name == "t" }).id
     let rule = Trigger([.row, .rule, .instead, .delete], functionID: table)
     try fixture.append(.attachment(.set(Attachment(of: table, name: "former", .trigger(rule)))))
-    try fixture.append(.raiseFeatureLevel(23))
+    try fixture.append(.raiseFeatureLevel(29))
     try fixture.append(.attachment(.set(Attachment(of: table, name: "later", .trigger(rule)))))
-    try fixture.append(.raiseFeatureLevel(24))
+    try fixture.append(.raiseFeatureLevel(29))
     let former = try #require(fixture.image.attachment("rule", named: "former", of: table))
     #expect(fixture.image.settings["sql.former_rules"] == String(former.id.rawValue))
   }

@@ -27,25 +27,25 @@ import Testing
   ]
 
   @Test(arguments: samples)
-  func `A property is an option below feature level 19, and typed from then on`(
+  func `A property is an option below feature level 29, and typed from then on`(
     property: Property, name: String, text: String
   ) throws {
-    let old = Event.attachment(.set(Attachment(of: Self.other, property).written(at: 18)))
+    let old = Event.attachment(.set(Attachment(of: Self.other, property).written(at: 17)))
     #expect(old.wire.attachmentSet.name == name)
     #expect(old.wire.attachmentSet.content == .option(text))
     #expect(try Event(wire: old.wire) == old)
-    #expect(old.typed.featureLevel == 19)
+    #expect(old.typed.featureLevel == 29)
     #expect(try Event(wire: old.typed.wire) == old.typed)
   }
 
   @Test func `A property from before the upgrade is neither set twice nor left behind`() throws {
     var fixture = try Fixture.cluster()
-    fixture.image.featureLevel = 18
+    fixture.image.featureLevel = 17
     var properties: ObjectProperties { fixture.image.properties(of: WellKnown.firstRole) }
     let set = try #require(properties.setting(.role(.replicates)).first)
     #expect(try fixture.append(set).map(\.searchedKinds) == [["RoleAttributeSet", "AttachmentSet"]])
     let reset = try #require(properties.setting(.role(.replicates), false).first)
-    try fixture.append(.raiseFeatureLevel(19))
+    try fixture.append(.raiseFeatureLevel(29))
     #expect(try fixture.append(set) == [])
     #expect(try fixture.append(reset).map(\.kind) == ["RoleAttributeDropped"])
     #expect(properties.all == [])

@@ -236,7 +236,7 @@ struct PreparedTransactionTests {
     shard.metadata.createTable(1)
     _ = try await shard.insert(1, "one")
     shard.metadata.isSilent = true
-    shard.metadata.change { $0.featureLevel = min($0.featureLevel, FeatureLevel.unloggedLocks - 1) }
+    shard.metadata.change { $0.featureLevel = min($0.featureLevel, FeatureLevel.loops) }
     let transaction = shard.newID()
     let update = shard.request("UPDATE t1 SET name = name WHERE id = 1", in: transaction, locking: .keyedRows)
     update.fragments[0].counting = .init(changed: 1, unchanged: 1)

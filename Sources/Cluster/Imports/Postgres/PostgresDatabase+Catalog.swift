@@ -87,7 +87,7 @@ extension PostgresDatabase {
     table.columns.filter(\.isFloat).map {
       ValueLimit(
         column: $0.name, condition: "\(quoted($0.name)) = 0 AND \(quoted($0.name))::text = '-0'",
-        text: "-0, which becomes 0 below feature level 24", effect: .normalized)
+        text: "-0, which becomes 0 below feature level 29", effect: .normalized)
     }
   }
 

@@ -118,7 +118,7 @@ final class PostgresDatabase: Database {
     "COPY \(name(of: table)) " + (table.stored.isEmpty ? "" : "(\(columnList(table)))")
   }
 
-  /// The line with 0 for -0, as columns from before feature level 24 store it.
+  /// The line with 0 for -0, as columns from before feature level 29 store it.
   static func withPlainZeros(_ line: [UInt8], at floats: [Int]) -> [UInt8] {
     guard !floats.isEmpty, line.indices.dropFirst(2).contains(where: { line[$0] <= 10 && line[$0 - 2] == 45 }) else {
       return line

@@ -345,7 +345,7 @@ package nonisolated struct Kunlog_Operations_V1_PeerMessage: Sendable {
     set {kind = .notifications(newValue)}
   }
 
-  /// Since feature level 24.
+  /// Since feature level 29.
   package var explicitValue: Kunlog_Operations_V1_ExplicitValue {
     get {
       if case .explicitValue(let v)? = kind {return v}
@@ -368,7 +368,7 @@ package nonisolated struct Kunlog_Operations_V1_PeerMessage: Sendable {
     /// The sender holds advisory locks, so the receiver is to notice if it falls silent.
     case watchSender(Bool)
     case notifications(Kunlog_Operations_V1_NotificationPart)
-    /// Since feature level 24.
+    /// Since feature level 29.
     case explicitValue(Kunlog_Operations_V1_ExplicitValue)
 
   }

@@ -5,7 +5,7 @@ import ProtocolOperations
 import RPC
 import TableLocking
 
-/// Table locks and notifications below feature level 18. Nodes cannot be fenced there, so one that is silent is left out, and its
+/// Table locks and notifications below feature level 29. Nodes cannot be fenced there, so one that is silent is left out, and its
 /// sessions (guests) lose their locks after a time.
 @LoopActor
 package final class PeersBeforeEpochs {

@@ -91,11 +91,7 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
 
   /// The feature level from which it may be in the log.
   package var featureLevel: UInt32 {
-    switch self {
-    case .object: FeatureLevel.coordination
-    case .column, .contents, .closed, .new(.table, _), .new(.sequence, _): FeatureLevel.privileges
-    case .new, .withheld: FeatureLevel.grantors
-    }
+    if case .object = self { FeatureLevel.coordination } else { FeatureLevel.privileges }
   }
 
   /// The role whose new objects it concerns.

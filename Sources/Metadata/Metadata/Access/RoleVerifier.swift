@@ -7,7 +7,7 @@ package enum RoleVerifier {
   private static let keyLengthBytes = 44
   private static let maximumLengthBytes = 512
 
-  /// Begin the hash of an imported MySQL account, which follows in hexadecimal digits. Since feature level 21.
+  /// Begin the hash of an imported MySQL account, which follows in hexadecimal digits. Since feature level 29.
   package static let nativePrefix = "MYSQL-NATIVE$"
   package static let sha2Prefix = "MYSQL-SHA2$"
 

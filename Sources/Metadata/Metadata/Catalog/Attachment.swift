@@ -100,9 +100,9 @@ package struct Trigger: Sendable, Hashable {
     package static let truncate = Kind(rawValue: 32)
     package static let instead = Kind(rawValue: 64)
 
-    /// Not PostgreSQL's: CREATE RULE has made it. Its `arguments` are its statements. Since feature level 15.
+    /// Not PostgreSQL's: CREATE RULE has made it. Its `arguments` are its statements. Since feature level 17.
     package static let rule = Kind(rawValue: 128)
-    /// A copy of a rule from before feature level 23, which runs once for each row. Since feature level 24.
+    /// A copy of a rule from before feature level 29, which runs once for each row.
     package static let formerRule = Kind(rawValue: 256)
 
     /// Without the events.
@@ -131,7 +131,7 @@ package struct Trigger: Sendable, Hashable {
   /// As `pg_trigger.tgenabled`: O (on), D (off), R (for replicas), A (always).
   package var firing = "O"
 
-  /// Trigger functions that are not in the catalog, with PostgreSQL's oids. Since feature level 15.
+  /// Trigger functions that are not in the catalog, with PostgreSQL's oids. Since feature level 17.
   package static let builtIns: [String: UInt32] = [
     "tsvector_update_trigger": 3752, "tsvector_update_trigger_column": 3753,
   ]

@@ -47,7 +47,7 @@ package struct ColumnDefinition: Sendable, Hashable {
   package var missingValue: StoredValue?
   /// GENERATED ALWAYS AS … STORED: `defaultExpression` is computed from the row's other columns, whenever these change.
   package var isGenerated = false
-  /// Whether it is a float column that stores -0 with its sign. Those from before feature level 24 store 0.
+  /// Whether it is a float column that stores -0 with its sign. Those from before feature level 29 store 0.
   package var keepsNegativeZero = false
   package init(
     name: String, type: SQLType, isNotNull: Bool = false, defaultExpression: String? = nil, identity: Identity? = nil,
@@ -83,7 +83,7 @@ package struct Partitioning: Sendable, Hashable {
   package var strategy: PartitionStrategy
   /// Column numbers from 1.
   package var columns: [Int]
-  /// If there are any, they are the key, and `columns` are those that they read. Since feature level 15.
+  /// If there are any, they are the key, and `columns` are those that they read. Since feature level 17.
   package var expressions: [IndexExpression]
   package init(strategy: PartitionStrategy, columns: [Int], expressions: [IndexExpression] = []) {
     (self.strategy, self.columns, self.expressions) = (strategy, columns, expressions)
@@ -151,7 +151,7 @@ package struct TableDefinition: Sendable, Hashable {
   package var declaredPositions: [Int] = []
   /// What the latest changes of types do with values.
   package var conversions: [ColumnConversion] = []
-  /// Rises when a new type of the split key leaves rows in the wrong pieces: see `Piece.keyVersion`. Since feature level 20.
+  /// Rises when a new type of the split key leaves rows in the wrong pieces: see `Piece.keyVersion`. Since feature level 29.
   package var splitKeyVersion: UInt32 = 0
   /// Its rows, and those of partitions below it, must satisfy these.
   package var foreignKeys: [ForeignKeyDefinition] = []

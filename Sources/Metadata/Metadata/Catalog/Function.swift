@@ -41,11 +41,11 @@ package struct FunctionDefinition: Sendable, Hashable {
   package var isStrict: Bool
   /// SQL text: one or more statements.
   package var body: String
-  /// What only compute nodes read, by the names in function.proto. Since feature level 6.
+  /// What only compute nodes read, by the names in function.proto. Since feature level 7.
   package var traits: [String: String] = [:]
 
   package var isProcedural: Bool { traits["language"] == "plpgsql" || isMySQL }
-  /// A stored program of MySQL's dialect: see `MySQLProgram`. Since feature level 15.
+  /// A stored program of MySQL's dialect: see `MySQLProgram`. Since feature level 17.
   package var isMySQL: Bool { traits["language"] == "mysql" }
   /// The `time_zone` of one of MySQL's events. It is kept as a setting, which dumps have too.
   package var mysqlTimeZone: String {
@@ -53,9 +53,9 @@ package struct FunctionDefinition: Sendable, Hashable {
     set { self[setting: "kunlog.time_zone"] = newValue }
   }
   package var isProcedure: Bool { traits["kind"] == "procedure" }
-  /// Its body folds the collected rows: see `Planner.define(aggregate:)`. Since feature level 15.
+  /// Its body folds the collected rows: see `Planner.define(aggregate:)`. Since feature level 17.
   package var isAggregate: Bool { traits["kind"] == "aggregate" }
-  /// `function`, `procedure` or `aggregate`; since feature level 15 also `operator`, `cast` or `collation`.
+  /// `function`, `procedure` or `aggregate`; since feature level 17 also `operator`, `cast` or `collation`.
   package var kind: String { traits["kind"] ?? "function" }
   /// false for an operator, a cast or a collation, which only are kept like functions: see `Planner.define(operator:)`.
   package var isRoutine: Bool { !["operator", "cast", "collation"].contains(kind) }

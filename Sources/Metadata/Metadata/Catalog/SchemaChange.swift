@@ -45,7 +45,7 @@ package struct SchemaChangeUndo: Sendable, Hashable {
   }
 }
 
-/// What carries a schema change out, and how it ends if that is gone. Since feature level 4.
+/// What carries a schema change out, and how it ends if that is gone. Since feature level 7.
 package struct SchemaChangeWork: Sendable, Hashable {
   /// The session whose statement it is. Once its compute node is gone, the change fails.
   package var session: SessionReference?

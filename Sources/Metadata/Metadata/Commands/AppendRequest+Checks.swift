@@ -20,6 +20,9 @@ extension AppendRequest {
         "the cluster is at feature level \(image.featureLevel), this program understands \(level)",
         hint: "Run a newer version of kunlog.")
     }
+    guard !FeatureLevel.isBetweenReleases(image.featureLevel) else {
+      throw Rejection(.objectNotInPrerequisiteState, FeatureLevel.betweenReleasesText(image.featureLevel))
+    }
   }
 
   /// The events of a request that only adds notes to existing topics and has no conditions; nil for any other.

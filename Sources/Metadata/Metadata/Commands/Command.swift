@@ -29,7 +29,7 @@ package indirect enum Command: Sendable, Hashable {
   case createSchema(name: String, ownerID: ObjectID, databaseID: ObjectID? = nil)
   case dropSchema(ObjectID, isCascade: Bool)
 
-  // Databases, temporary schemas and comments. Since feature level 4.
+  // Databases, temporary schemas and comments. Since feature level 7.
   case createDatabase(name: String, ownerID: ObjectID)
   /// With its schemas and all that they contain.
   case dropDatabase(ObjectID)
@@ -45,7 +45,7 @@ package indirect enum Command: Sendable, Hashable {
   case truncateTables([ObjectID], restartsSequences: Bool)
   /// ALTER TABLE … SET (…), RESET (…). Shard class options change for the whole table group. Since feature level 3.
   case setTableOptions(ObjectID, set: [String: String], reset: Set<String>)
-  /// ALTER TABLE: all of it, in order, or nothing. Since feature level 4, as the next one.
+  /// ALTER TABLE: all of it, in order, or nothing. Since feature level 7, as the next one.
   case alterTable(ObjectID, [TableAction])
   /// RENAME TO, SET SCHEMA, OWNER TO of a relation or a schema.
   case alterObject(ObjectID, ObjectChange)
@@ -79,12 +79,12 @@ package indirect enum Command: Sendable, Hashable {
   case privilege(PrivilegeCommand)
   case materializedView(MaterializedViewCommand)
   case function(FunctionCommand)
-  /// Since feature level 4.
+  /// Since feature level 7.
   case type(TypeCommand)
   case schemaChange(SchemaChangeCommand)
   case shard(ShardCommand)
   case node(NodeCommand)
-  /// Since feature level 16.
+  /// Since feature level 17.
   case stream(StreamCommand)
   /// Since feature level 29.
   case mysqlShard(MySQLShardCommand)
@@ -96,7 +96,7 @@ extension Command {
     switch self {
     case .recordNote: (FeatureLevel.notes, "notes")
     case .transaction(.addDefinitions), .transaction(.undoDefinitions):
-      (FeatureLevel.transactionalDefinitions, "definitions in transactions")
+      (FeatureLevel.definitions, "definitions in transactions")
     case .transaction: (FeatureLevel.coordination, "transactions over several shards")
     case .manager: (FeatureLevel.coordination, "elections of managers")
     case .migration(.plan(_, _, _, _, _, let options)) where options.givesWay: (FeatureLevel.pieces, "splits of tables")
@@ -110,26 +110,26 @@ extension Command {
     case .attachment(.set(let attachment)) where attachment.property == .unlogged:
       (FeatureLevel.orderedChanges, "unlogged tables")
     case .attachment(.set(let attachment)) where attachment.statisticsObject != nil:
-      (FeatureLevel.statisticsObjects, "statistics objects")
+      (FeatureLevel.moreDefinitions, "statistics objects")
     case .attachment: (FeatureLevel.routines, "triggers, policies and such options")
     case .function(.create(let function, _)) where !function.traits.isEmpty,
       .function(.alter(let function)) where !function.traits.isEmpty:
       (FeatureLevel.routines, "functions")
     case .function: (FeatureLevel.coordination, "functions")
-    case .type: (FeatureLevel.userTypes, "types of users")
+    case .type: (FeatureLevel.definitions, "types of users")
     case .schemaChange(.plan(_, _, _, work: .none)), .schemaChange(.completeStep), .schemaChange(.fail):
       (FeatureLevel.coordination, "schema changes in steps")
-    case .schemaChange: (FeatureLevel.alterations, "schema changes beside writers")
-    case .createDatabase, .dropDatabase, .createSchema(_, _, .some): (FeatureLevel.comments, "databases")
-    case .createTemporarySchema: (FeatureLevel.comments, "temporary objects")
-    case .setComment: (FeatureLevel.comments, "comments")
-    case .createIndex(let draft) where !draft.isPlain: (FeatureLevel.indexOptions, "indexes with such options")
-    case .setTableOptions: (FeatureLevel.shardClasses, "changes of a table's options")
-    case .alterTable, .alterObject: (FeatureLevel.alterations, "changes of definitions")
+    case .schemaChange: (FeatureLevel.definitions, "schema changes beside writers")
+    case .createDatabase, .dropDatabase, .createSchema(_, _, .some): (FeatureLevel.definitions, "databases")
+    case .createTemporarySchema: (FeatureLevel.definitions, "temporary objects")
+    case .setComment: (FeatureLevel.definitions, "comments")
+    case .createIndex(let draft) where !draft.isPlain: (FeatureLevel.definitions, "indexes with such options")
+    case .setTableOptions: (FeatureLevel.placement, "changes of a table's options")
+    case .alterTable, .alterObject: (FeatureLevel.definitions, "changes of definitions")
     case .mysqlShard: (FeatureLevel.mysqlShards, "MySQL shards")
     case .setSetting(ShardClass.defaultSettingName, .some): (FeatureLevel.mysqlShards, "default shard classes")
     case .shard(.setFullsync): (FeatureLevel.fullsync, "fullsync levels")
-    case .shard(.setClass): (FeatureLevel.shardClasses, "shard classes")
+    case .shard(.setClass): (FeatureLevel.placement, "shard classes")
     case .shard: (FeatureLevel.coordination, "draining and removing shards and their replicas")
     case .node(.setLoops): (FeatureLevel.loops, "compute nodes with several loops")
     case .node(.beginEpoch), .node(.fenceEpoch), .node(.retireEpoch): (FeatureLevel.epochs, "epochs of compute nodes")

@@ -128,9 +128,7 @@ package struct KeyDraft: Sendable, Hashable {
 
   /// The level from which the metadata log understands it.
   package var featureLevel: UInt32 {
-    if nullsAreEqual { return FeatureLevel.textSearch }
-    if !includedColumns.isEmpty || deferral != nil && kind == .primaryKey { return FeatureLevel.keyOptions }
-    return deferral == nil ? 1 : FeatureLevel.deferrableKeys
+    nullsAreEqual || !includedColumns.isEmpty || deferral != nil ? FeatureLevel.keyOptions : 1
   }
 
   package init(

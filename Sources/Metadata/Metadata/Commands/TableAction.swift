@@ -25,7 +25,7 @@ package indirect enum TableAction: Sendable, Hashable {
   case replaceCheck(CheckDefinition)
   /// Another text with the same meaning for the defaults, checks, index expressions and partition keys that have this one.
   case replaceExpression(String, with: String)
-  /// For a range partition of this table, it moves the lower bound (`FeatureLevel.widenedPartitions`).
+  /// For a range partition of this table, it moves the lower bound (`FeatureLevel.moreDefinitions`).
   case attachPartition(ObjectID, PartitionBound)
   case detachPartition(ObjectID)
   /// Added as NOT VALID; the caller checks existing rows, then validates.

@@ -28,9 +28,9 @@ package indirect enum Event: Sendable, Hashable {
   case databaseCreated(DatabaseDefinition)
   /// A new name or owner. Since feature level 7.
   case databaseAltered(DatabaseDefinition)
-  /// Since feature level 4.
+  /// Since feature level 7.
   case databaseDropped(ObjectID)
-  /// Since feature level 4.
+  /// Since feature level 7.
   case commentChanged(Comment)
   case schemaCreated(SchemaDefinition)
   case schemaDropped(ObjectID)
@@ -40,7 +40,7 @@ package indirect enum Event: Sendable, Hashable {
   case tableOptionsChanged(ObjectID, options: [String: String])
   /// Column number from 1; nil: it no longer has a default, or a sequence for it.
   case columnDefaultChanged(ObjectID, column: Int, expression: String?)
-  /// Whole new definition. Since feature level 4, as the next two.
+  /// Whole new definition. Since feature level 7, as the next two.
   ///
   /// `changesTablets`: the tablets' tables change with it, and the record becomes `TableDefinition.definitionIndex`.
   case tableAltered(TableDefinition, changesTablets: Bool)
@@ -68,7 +68,7 @@ package indirect enum Event: Sendable, Hashable {
   case tabletDropped(TabletID)
   /// TRUNCATE; the generation is the tablet's new one.
   case tabletCleared(TabletID, generation: UInt64)
-  /// Since feature level 20.
+  /// Since feature level 29.
   case mirrorChanged(TabletID, AutomaticMirror?)
 
   // Notes.

@@ -30,20 +30,21 @@ extension Event {
     case .replicaAdded: EventHeader(.replicaAdded, since: 1)
     case .replicaRemoved: EventHeader(.replicaRemoved, since: 1)
     case .databaseCreated: EventHeader(.databaseCreated, since: 1)
-    case .databaseAltered: EventHeader(.databaseAltered, since: FeatureLevel.grantors)
-    case .databaseDropped: EventHeader(.databaseDropped, since: FeatureLevel.comments)
-    case .commentChanged: EventHeader(.commentChanged, since: FeatureLevel.comments)
+    case .databaseAltered: EventHeader(.databaseAltered, since: FeatureLevel.definitions)
+    case .databaseDropped: EventHeader(.databaseDropped, since: FeatureLevel.definitions)
+    case .commentChanged: EventHeader(.commentChanged, since: FeatureLevel.definitions)
     case .schemaCreated(let schema):
-      EventHeader(.schemaCreated, since: schema.databaseID != nil || schema.session != nil ? FeatureLevel.comments : 1)
+      EventHeader(
+        .schemaCreated, since: schema.databaseID != nil || schema.session != nil ? FeatureLevel.definitions : 1)
     case .schemaDropped: EventHeader(.schemaDropped, since: 1)
     case .tableCreated(let table): EventHeader(.tableCreated, since: table.featureLevel, concernsTablets: true)
     case .tableDropped: EventHeader(.tableDropped, since: 1, concernsTablets: true)
-    case .tableOptionsChanged: EventHeader(.tableOptionsChanged, since: FeatureLevel.shardClasses)
+    case .tableOptionsChanged: EventHeader(.tableOptionsChanged, since: FeatureLevel.placement)
     case .columnDefaultChanged: EventHeader(.columnDefaultChanged, since: 1)
     case .tableAltered(_, let changesTablets):
-      EventHeader(.tableAltered, since: FeatureLevel.alterations, concernsTablets: changesTablets)
-    case .indexAltered: EventHeader(.indexAltered, since: FeatureLevel.alterations)
-    case .schemaAltered: EventHeader(.schemaAltered, since: FeatureLevel.alterations)
+      EventHeader(.tableAltered, since: FeatureLevel.definitions, concernsTablets: changesTablets)
+    case .indexAltered: EventHeader(.indexAltered, since: FeatureLevel.definitions)
+    case .schemaAltered: EventHeader(.schemaAltered, since: FeatureLevel.definitions)
     case .indexCreated(let index): EventHeader(.indexCreated, since: index.featureLevel, concernsTablets: true)
     case .indexDropped: EventHeader(.indexDropped, since: 1, concernsTablets: true)
     case .sequenceCreated: EventHeader(.sequenceCreated, since: 1)
@@ -85,7 +86,7 @@ extension TableDefinition {
   fileprivate var featureLevel: UInt32 {
     if partitioning?.strategy == .list, partitionKey.count > 1 { return FeatureLevel.mysqlTables }
     if partitioning?.expressions.isEmpty == false { return FeatureLevel.applications }
-    return !foreignKeys.isEmpty || columns.contains(where: \.isGenerated) ? FeatureLevel.foreignKeys : 1
+    return !foreignKeys.isEmpty || columns.contains(where: \.isGenerated) ? FeatureLevel.definitions : 1
   }
 }
 
@@ -93,9 +94,7 @@ extension IndexDefinition {
   fileprivate var featureLevel: UInt32 {
     if !computedValues.isEmpty { return FeatureLevel.computedValues }
     if options.hasTypedKeys || options.hasOwnConflicts || !options.parameters.isEmpty { return FeatureLevel.textSearch }
-    if options.deferral != nil {
-      return constraint == .primaryKey ? FeatureLevel.keyOptions : FeatureLevel.deferrableKeys
-    }
-    return isPlain ? 1 : FeatureLevel.indexOptions
+    if options.deferral != nil { return FeatureLevel.keyOptions }
+    return isPlain ? 1 : FeatureLevel.definitions
   }
 }

@@ -58,7 +58,7 @@ struct AttachmentTable: ImagePart {
 package enum AttachmentChange: Sendable, Hashable {
   case set(Attachment)
   case drop(ObjectID, parentID: ObjectID)
-  /// The event for `drop` of an attachment with a topic. Since feature level 19.
+  /// The event for `drop` of an attachment with a topic. Since feature level 29.
   case dropped(Attachment)
 
   package var id: ObjectID {
@@ -90,13 +90,11 @@ package enum AttachmentChange: Sendable, Hashable {
     }
     let level =
       switch attachment.content {
-      case .property(.globalIndex): FeatureLevel.scaling
-      case .property(.unlogged): FeatureLevel.orderedChanges
-      case .property(.triggerFiring): FeatureLevel.partitionTriggers
-      case .statisticsObject: FeatureLevel.statisticsObjects
+      case .property(.globalIndex), .property(.unlogged), .property(.triggerFiring), .statisticsObject:
+        FeatureLevel.typedProperties
       case _ where topic != nil: FeatureLevel.typedProperties
       case .publication, .membership: FeatureLevel.streams
-      case .trigger(let rule) where rule.kind.contains(.formerRule): FeatureLevel.markedRules
+      case .trigger(let rule) where rule.kind.contains(.formerRule): FeatureLevel.moreDefinitions
       case .trigger where attachment.rule != nil: FeatureLevel.applications
       case .trigger, .policy, .property, .option: FeatureLevel.routines
       }

@@ -1,7 +1,7 @@
 /// A period in which a loop of a compute node serves clients (docs/design/fencing.md).
 package struct LoopEpoch: Sendable, Hashable {
   package var loop: NodeID
-  /// Rises, and is unique in the cluster. In requests, 0 stands for a cluster below feature level 18.
+  /// Rises, and is unique in the cluster. In requests, 0 stands for a cluster below feature level 29.
   package var number: UInt64
 
   package init(loop: NodeID, number: UInt64) { (self.loop, self.number) = (loop, number) }

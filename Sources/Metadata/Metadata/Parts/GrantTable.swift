@@ -58,7 +58,7 @@ package enum PrivilegeEvent: Sendable, Hashable {
   var header: EventHeader {
     switch self {
     case .changed(let grant):
-      EventHeader(.privilegesChanged, since: grant.grantor == nil ? grant.scope.featureLevel : FeatureLevel.grantors)
+      EventHeader(.privilegesChanged, since: grant.grantor == nil ? grant.scope.featureLevel : FeatureLevel.privileges)
     case .roleGranted: EventHeader(.roleGranted, since: FeatureLevel.coordination)
     case .roleRevoked: EventHeader(.roleRevoked, since: FeatureLevel.coordination)
     }

@@ -299,9 +299,9 @@ package enum MigrationCommand: Sendable, Hashable {
   case report(MigrationID, attempt: UInt32, MigrationProgress)
   /// From a shard whose fence was not lifted by any manager in time. Changes nothing if another event came first.
   case expireCut(MigrationID, attempt: UInt32, reason: String)
-  /// About the index with that id. Since feature level 20.
+  /// About the index with that id. Since feature level 29.
   case globalIndex(ObjectID, GlobalIndexCommand)
-  /// About the table with that id. Since feature level 20.
+  /// About the table with that id. Since feature level 29.
   case mirror(ObjectID, MirrorCommand)
 
   var header: CommandHeader {

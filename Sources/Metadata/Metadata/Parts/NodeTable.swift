@@ -46,7 +46,7 @@ package enum NodeEvent: Sendable, Hashable {
   case drainBegun(NodeID, graceSeconds: UInt32)
   /// The compute node has so many loops from now on. Since feature level 17.
   case loopsSet(NodeID, count: Int)
-  /// See `EpochTable.State`. Since feature level 18.
+  /// See `EpochTable.State`. Since feature level 29.
   case epochBegun(LoopEpoch)
   case epochFenced(LoopEpoch, reason: String)
   case epochRetired(LoopEpoch)

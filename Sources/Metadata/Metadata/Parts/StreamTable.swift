@@ -52,7 +52,7 @@ package struct StreamTable: Sendable, Equatable, ImagePart {
   }
 }
 
-/// Events about replication slots and imports (stream.proto). Since feature level 16.
+/// Events about replication slots and imports (stream.proto). Since feature level 17.
 package enum StreamEvent: Sendable, Hashable {
   case slotSet(ReplicationSlot)
   case slotAdvanced(String, StreamPosition, confirmedLSN: UInt64)

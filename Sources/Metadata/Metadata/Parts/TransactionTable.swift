@@ -186,9 +186,9 @@ package enum TransactionEvent: Sendable, Hashable {
   case resolved(GlobalTransactionID)
   /// No transaction of that coordinator before this one will be looked up any more.
   case settled(before: GlobalTransactionID)
-  /// Definitions that take effect with the transaction's commit (`TransactionDefinitions`). Since feature level 4.
+  /// Definitions that take effect with the transaction's commit (`TransactionDefinitions`). Since feature level 7.
   case definitionsAdded(GlobalTransactionID, [Event])
-  /// ROLLBACK TO SAVEPOINT: definitions in records after this one are void. Since feature level 4.
+  /// ROLLBACK TO SAVEPOINT: definitions in records after this one are void. Since feature level 7.
   case definitionsUndone(GlobalTransactionID, after: UInt64)
 
   var header: EventHeader {
@@ -197,8 +197,8 @@ package enum TransactionEvent: Sendable, Hashable {
     case .resolved: EventHeader(.transactionResolved, since: FeatureLevel.coordination)
     case .settled: EventHeader(.transactionsSettled, since: FeatureLevel.coordination)
     case .definitionsAdded:
-      EventHeader(.definitionsAdded, since: FeatureLevel.transactionalDefinitions, concernsTablets: true)
-    case .definitionsUndone: EventHeader(.definitionsUndone, since: FeatureLevel.transactionalDefinitions)
+      EventHeader(.definitionsAdded, since: FeatureLevel.definitions, concernsTablets: true)
+    case .definitionsUndone: EventHeader(.definitionsUndone, since: FeatureLevel.definitions)
     }
   }
 

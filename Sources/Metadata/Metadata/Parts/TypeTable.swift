@@ -129,7 +129,7 @@ struct TypeTable: ImagePart {
   }
 }
 
-/// Events about types of users and extensions (type.proto). Since feature level 4.
+/// Events about types of users and extensions (type.proto). Since feature level 7.
 package enum TypeEvent: Sendable, Hashable {
   case created(TypeDefinition)
   /// The complete new definition, with the same id.
@@ -149,11 +149,11 @@ package enum TypeEvent: Sendable, Hashable {
 
   var header: EventHeader {
     switch self {
-    case .created: EventHeader(.typeCreated, since: FeatureLevel.userTypes)
-    case .altered: EventHeader(.typeAltered, since: FeatureLevel.userTypes)
-    case .dropped: EventHeader(.typeDropped, since: FeatureLevel.userTypes)
-    case .extensionCreated: EventHeader(.extensionCreated, since: FeatureLevel.userTypes)
-    case .extensionDropped: EventHeader(.extensionDropped, since: FeatureLevel.userTypes)
+    case .created: EventHeader(.typeCreated, since: FeatureLevel.definitions)
+    case .altered: EventHeader(.typeAltered, since: FeatureLevel.definitions)
+    case .dropped: EventHeader(.typeDropped, since: FeatureLevel.definitions)
+    case .extensionCreated: EventHeader(.extensionCreated, since: FeatureLevel.definitions)
+    case .extensionDropped: EventHeader(.extensionDropped, since: FeatureLevel.definitions)
     }
   }
 

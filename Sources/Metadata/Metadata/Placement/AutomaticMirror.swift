@@ -1,5 +1,5 @@
 /// Read-only copies of an ordinary table on other shards. The tablet keeps its shard and its epoch, and the copies are dropped
-/// before a row changes (docs/design/moves.md). Since feature level 20.
+/// before a row changes (docs/design/moves.md). Since feature level 29.
 package struct AutomaticMirror: Sendable, Hashable {
   /// A new copy leads to the highest phase. Undoing the mirror goes down step by step.
   package enum Phase: Int, Sendable, Comparable {

@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// How compute nodes derive the key of an entry that cannot simply copy a row's columns. Since feature level 21.
+/// How compute nodes derive the key of an entry that cannot simply copy a row's columns. Since feature level 29.
 ///
 /// Such an entry has `keyNames`, perhaps `addressNames`, then `GlobalIndex.columns`, then `spellingName`.
 package struct ComputedKey: Sendable, Hashable {

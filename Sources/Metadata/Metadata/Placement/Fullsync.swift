@@ -1,4 +1,4 @@
-/// How many followers of a shard must have a commit on disk before a client is told of it. Since feature level 12.
+/// How many followers of a shard must have a commit on disk before a client is told of it. Since feature level 17.
 package struct Fullsync: Sendable, Hashable, CustomStringConvertible {
   package static let timeoutRange: ClosedRange<UInt32> = 100...300_000
 

@@ -67,7 +67,7 @@ package struct GlobalIndex: Sendable, Hashable {
   package var isReadable: Bool { phase == .readable }
 }
 
-/// What the log records about a global index, as a property of its table. Since feature level 20.
+/// What the log records about a global index, as a property of its table. Since feature level 29.
 package struct GlobalIndexState: Sendable, Hashable {
   package var indexID: ObjectID
   /// What `GlobalIndexCommand.request` has asked for; nil if only the index's option asks for it, or nothing does.
@@ -172,7 +172,7 @@ package struct GlobalIndexes {
 
   /// Whether new entries get a `ComputedKey`, because copies of columns could not find the index's rows or its duplicates.
   package func needsComputedKey(_ index: IndexDefinition, splitBy column: Int?) -> Bool {
-    guard image.featureLevel >= FeatureLevel.computedEntries, let table = image.tables[index.tableID] else {
+    guard image.featureLevel >= FeatureLevel.scaling, let table = image.tables[index.tableID] else {
       return false
     }
     guard index.parts[0].expression == nil else { return true }

@@ -5,7 +5,7 @@ package struct Piece: Sendable, Hashable {
   /// Most pieces of a table.
   package static let maximumCount = 256
 
-  /// The attribute number of the column by which the rows were divided. Since feature level 20.
+  /// The attribute number of the column by which the rows were divided. Since feature level 29.
   package var attribute: Int?
   package var hashing = PieceHashing.scattered
   /// Older pieces name the row key instead, and mean its first column. Without either, a row may be in any piece.

@@ -61,7 +61,7 @@ extension SQLType {
       || base == .mysqlUUID || base == .xid8
   }
 
-  /// Whether it can be a split key before feature level 20.
+  /// Whether it can be a split key before feature level 29.
   var isSplittableByOlderNodes: Bool { Self.splittable.contains { $0.oid == oid } }
 
   /// Whether equal values of both types have equal hashes, and the same order among bounds.

@@ -62,9 +62,9 @@ package struct TabletDefinition: Sendable, Hashable {
   package var generation: UInt64
   /// For a mirror table, all shards with its rows, ascending, starting with `shardID`. Since feature level 3.
   package var copies: [ShardID]
-  /// nil: it has all rows of its table. Since feature level 13.
+  /// nil: it has all rows of its table. Since feature level 17.
   package var piece: Piece?
-  /// Its table has named the shard, so the manager leaves it there. Since feature level 13.
+  /// Its table has named the shard, so the manager leaves it there. Since feature level 17.
   package var isPinned = false
   package var automaticMirror: AutomaticMirror?
   package init(

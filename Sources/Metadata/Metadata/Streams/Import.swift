@@ -20,9 +20,9 @@ package struct ImportPlan: Sendable, Hashable {
   package var bytesPerSecond: UInt64 = 0
   /// Whether changes flow back to the source after the cut.
   package var keepsSource = false
-  /// Whether imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 21.
+  /// Whether imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 29.
   package var keepsRoleAttributes = false
-  /// Whether objects keep the owners that they have at the source; `owner` gets the rest. Since feature level 21.
+  /// Whether objects keep the owners that they have at the source; `owner` gets the rest. Since feature level 29.
   package var keepsOwners = false
 
   package init(name: String, source: String, database: String, owner: String) {
@@ -39,7 +39,7 @@ package struct ImportPlan: Sendable, Hashable {
   }
 }
 
-/// The move of a database from a MySQL or PostgreSQL server into the cluster. Since feature level 16.
+/// The move of a database from a MySQL or PostgreSQL server into the cluster. Since feature level 17.
 package struct Import: Sendable, Hashable {
   package enum Phase: String, Sendable, Hashable, CaseIterable {
     case planned, copying
@@ -70,13 +70,13 @@ package struct Import: Sendable, Hashable {
     package var lagMilliseconds: UInt64 = 0
     /// How long writes stood at the last cut.
     package var stopMilliseconds: UInt64 = 0
-    /// Of a comparison that is running. Since feature level 21.
+    /// Of a comparison that is running. Since feature level 29.
     package var comparedRows: UInt64 = 0
     package var tablesToCompare: UInt32 = 0
     package init() {}
   }
 
-  /// Both sides were equal. Since feature level 21.
+  /// Both sides were equal. Since feature level 29.
   package struct Proof: Sendable, Hashable {
     /// In the log of the side that had the writes.
     package var position = ""
@@ -101,7 +101,7 @@ package struct Import: Sendable, Hashable {
     }
   }
 
-  /// What a manager hands in with a report. Since feature level 21.
+  /// What a manager hands in with a report. Since feature level 29.
   package enum Outcome: Sendable, Hashable {
     /// Needed to begin `cutting` or `reversing`.
     case proved(Proof)

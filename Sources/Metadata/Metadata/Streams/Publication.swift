@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// A set of tables whose changes a stream may send. It is attached to its database. Since feature level 16.
+/// A set of tables whose changes a stream may send. It is attached to its database. Since feature level 17.
 package struct Publication: Sendable, Hashable {
   package enum Action: String, Sendable, Hashable, CaseIterable { case insert, update, delete, truncate }
 

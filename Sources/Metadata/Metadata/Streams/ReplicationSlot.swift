@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// A reader's position in the commits of a database. Shards keep their logs from there on. Since feature level 16.
+/// A reader's position in the commits of a database. Shards keep their logs from there on. Since feature level 17.
 package struct ReplicationSlot: Sendable, Hashable {
   /// The session that uses a slot.
   package struct Holder: Sendable, Hashable {

@@ -25,7 +25,7 @@ package struct HistoryIndex: Sendable {
 
   private var register = ObjectRegister()
   private var names: ObjectNames
-  private var drops = DropsBeforeLevel19()
+  private var drops = FormerDrops()
   private var routine: [Key: IndexRanges] = [:]
   private var others: [Key: IndexRanges] = [:]
   /// The latest records. They are not yet in `routine` or `others`.

@@ -63,7 +63,7 @@ struct PrivilegeDecider {
   private func checkGrantor(_ grantor: ObjectID, of wanted: Privileges, on object: ObjectID, _ scope: PrivilegeScope)
     throws(Rejection)
   {
-    try decision.require(FeatureLevel.grantors, "grantors")
+    try decision.require(FeatureLevel.privileges, "grantors")
     let best = decision.image.grantor(for: grantor, of: wanted, on: object, scope: scope)
     guard best?.role == grantor, best?.options == wanted, scope != .contents, scope.creator == nil else {
       throw Rejection(
@@ -134,7 +134,7 @@ struct PrivilegeDecider {
     -> Privileges
   {
     try decision.require(
-      decision.image.types[id] == nil ? scope.featureLevel : FeatureLevel.grantors, "such privileges")
+      decision.image.types[id] == nil ? scope.featureLevel : FeatureLevel.privileges, "such privileges")
     if let creator = scope.creator { try decision.checkRole(creator) }
     guard let target = decision.image.privilegeTarget(id) else {
       if let relation = decision.image.relation(id) {
@@ -168,7 +168,7 @@ struct PrivilegeDecider {
 
   private func checkRoleOrPredefined(_ id: ObjectID) throws(Rejection) {
     guard PredefinedRole(id) != nil else { return try decision.checkRole(id) }
-    try decision.require(FeatureLevel.grantors, "predefined roles")
+    try decision.require(FeatureLevel.privileges, "predefined roles")
   }
 
   private func grantRole(_ role: ObjectID, to member: ObjectID, _ isAdmin: Bool) throws(Rejection) {

@@ -10,36 +10,33 @@ extension ClusterDecider {
         hint: "Run a newer version of kunlog.")
     }
     guard level > decision.image.featureLevel else { return }
+    guard !FeatureLevel.isBetweenReleases(level) else {
+      throw Rejection(
+        .invalidParameterValue, "no release has feature level \(level)",
+        hint: "Choose one of the levels \(FeatureLevel.released.map { String($0) }.joined(separator: ", ")).")
+    }
     let bringsEpochs = decision.image.featureLevel < FeatureLevel.epochs && level >= FeatureLevel.epochs
-    if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions, storesOIDs {
-      // The planner reads it: see `Image.hasFormerOIDs`.
-      decision.emit(.settingChanged(name: "sql.former_oids", value: "on"))
-    }
-    if decision.image.featureLevel < FeatureLevel.keysByValue, level >= FeatureLevel.keysByValue { noteFormerObjects() }
-    if decision.image.featureLevel < FeatureLevel.exactValues, level >= FeatureLevel.exactValues {
-      // Their stored lexemes have all letters in lower case: see `LetterRules`.
-      list(databasesWithASCIILetters, in: "sql.former_searches")
-      if storesLatin1 { decision.emit(.settingChanged(name: "sql.former_latin1", value: "on")) }
-      let former = FormerFunctionUsers(decision.image)
-      list(Array(former.routines), in: "sql.former_routines")
-      list(Array(former.databases), in: "sql.former_text_functions")
-    }
-    if decision.image.featureLevel < FeatureLevel.exactLocales, level >= FeatureLevel.exactLocales {
-      // See `Image.hasRevisedExtensions`.
-      list(
-        Array(FormerFunctionUsers(decision.image).databasesWithFormerLetters.union(databasesWithASCIILetters)),
-        in: "sql.former_letters")
+    if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions {
+      noteFormerObjects()
     }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
   }
 
-  /// See `Image.isFormerKey` and `isFormerRule`.
+  /// Records what keeps its former behavior, because stored values depend on it. The planner reads these settings.
   private func noteFormerObjects() {
     let image = decision.image
+    let former = FormerFunctionUsers(image)
+    if storesOIDs { decision.emit(.settingChanged(name: "sql.former_oids", value: "on")) }
     let keys = image.indexes.values.filter { $0.isUnique && image.keyTypes(of: $0).contains(where: \.hasSpellings) }
     list(keys.map(\.id), in: "sql.former_keys")
     list(image.allAttachments.filter { $0.rule != nil }.map(\.id), in: "sql.former_rules")
+    // Their stored lexemes have all letters in lower case: see `LetterRules`.
+    list(databasesWithASCIILetters, in: "sql.former_searches")
+    if storesLatin1 { decision.emit(.settingChanged(name: "sql.former_latin1", value: "on")) }
+    list(Array(former.routines), in: "sql.former_routines")
+    list(Array(former.databases), in: "sql.former_text_functions")
+    list(Array(former.databasesWithFormerLetters.union(databasesWithASCIILetters)), in: "sql.former_letters")
   }
 
   private func list(_ ids: [ObjectID], in setting: String) {

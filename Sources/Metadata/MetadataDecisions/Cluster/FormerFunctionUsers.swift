@@ -1,14 +1,14 @@
 import Metadata
 import SQLTypes
 
-/// What must keep the built-in functions from before feature level 24, because indexes, generated columns or partitions store
+/// What must keep the built-in functions from before feature level 29, because indexes, generated columns or partitions store
 /// their results. Meta nodes have no parser, so this goes by words. Finding too much is safe: it keeps the results that it had.
 struct FormerFunctionUsers {
   /// The routines that a stored expression may call, directly or not.
   private(set) var routines: Set<ObjectID> = []
   /// The databases where such an expression or routine may use letter case, accents or regular expressions.
   private(set) var databases: Set<ObjectID> = []
-  /// Those where it may call a function that follows `citext` or its arguments' collation only from feature level 25.
+  /// Those where it may call a function that follows `citext` or its arguments' collation only from feature level 29.
   private(set) var databasesWithFormerLetters: Set<ObjectID> = []
 
   private static let textFunctions: Set<String> = [

@@ -6,7 +6,7 @@ extension PlacementDecider {
   /// Checks a new mirror table, and returns the shards that get copies; nil: it is not a mirror table.
   func checkedCopies(of table: TableDefinition, _ draft: TableDraft) throws(Rejection) -> [ShardID]? {
     guard table.isMirror else { return nil }
-    try decision.require(FeatureLevel.mirrorTables, "mirror tables")
+    try decision.require(FeatureLevel.placement, "mirror tables")
     guard table.partitioning == nil, table.partition == nil else {
       throw Rejection(.featureNotSupported, "partitioned tables and partitions cannot be mirror tables")
     }

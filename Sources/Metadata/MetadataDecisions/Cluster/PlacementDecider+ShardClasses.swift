@@ -64,7 +64,7 @@ extension PlacementDecider {
   }
 
   func checkClassName(_ name: String) throws(Rejection) {
-    try decision.require(FeatureLevel.shardClasses, "shard classes")
+    try decision.require(FeatureLevel.placement, "shard classes")
     guard ShardClass.isName(name) else {
       throw Rejection(
         .invalidParameterValue, "invalid shard class \"\(name)\"",
@@ -134,7 +134,7 @@ extension PlacementDecider {
     let name = table.options[TableDefinition.classOption]
     let rule = table.options[TableDefinition.coldAfterOption]
     guard name != nil || rule != nil else { return }
-    try decision.require(FeatureLevel.shardClasses, "shard classes")
+    try decision.require(FeatureLevel.placement, "shard classes")
     guard !table.isMirror else {
       throw Rejection(
         .invalidObjectDefinition, "mirror table \"\(table.name)\" cannot have a shard class",
@@ -215,7 +215,7 @@ extension PlacementDecider {
 
   /// The manager then brings the group's tablets together, which it can only do within one class.
   private func checkNewGroup(of table: TableDefinition) throws(Rejection) {
-    try decision.require(FeatureLevel.regrouping, "changes of a table's group")
+    try decision.require(FeatureLevel.pieces, "changes of a table's group")
     try checkGroup(of: table)
     let image = decision.image
     for member in decision.family(of: table.id).compactMap({ image.tables[$0] }) {

@@ -14,7 +14,7 @@ struct PlacementDecider {
   func checkGroup(of table: TableDefinition) throws(Rejection) {
     guard let group = table.options[TableDefinition.groupOption] else { return }
     try decision.checkName(group)
-    try decision.require(FeatureLevel.tableGroups, "table groups")
+    try decision.require(FeatureLevel.placement, "table groups")
     guard !table.isMirror else {
       throw Rejection(
         .invalidObjectDefinition, "mirror table \"\(table.name)\" cannot be in a table group",

@@ -37,7 +37,7 @@ struct DatabaseDecider {
       database.ownerID = owner
     case .schema: throw Rejection(.wrongObjectType, "a database is in no schema")
     }
-    try decision.require(FeatureLevel.grantors, "changes of databases")
+    try decision.require(FeatureLevel.definitions, "changes of databases")
     decision.emit(.databaseAltered(database))
     // The schema `public` belongs to the database's owner, until it is given to somebody else.
     let key = SchemaDefinition.key("public", in: old.id == WellKnown.firstDatabase ? nil : old.id)

@@ -37,7 +37,7 @@ struct SequenceDecider {
 
   /// Makes a column serial if it owns the sequence and has the next value as its default, which is how dumps write it.
   func linkSerialColumn(to sequence: SequenceDefinition) throws(Rejection) {
-    guard decision.image.featureLevel >= FeatureLevel.linkedSerials,
+    guard decision.image.featureLevel >= FeatureLevel.moreDefinitions,
       let owner = sequence.ownerTableID.flatMap({ decision.image.tables[$0] }),
       owner.columns.indices.contains(sequence.ownerColumn - 1), let schema = decision.image.schemas[sequence.schemaID]
     else { return }

@@ -147,7 +147,7 @@ extension AlterTableDecider {
     // A range partition that is attached again gets a new lower bound. As for any bound, the caller knows that the rows fit.
     if table.partition?.parentID == parent.id, case .range(let lower, let upper)? = table.partition?.bound,
       case .range(let newLower, upper) = bound, newLower != lower,
-      decision.image.featureLevel >= FeatureLevel.widenedPartitions, decision.image.tableGroup(of: parent) == nil
+      decision.image.featureLevel >= FeatureLevel.moreDefinitions, decision.image.tableGroup(of: parent) == nil
     {
       let checked = try rules.checked(bound, name: table.name)
       return try decision.alter(id, changesTablets: false) { $0.partition?.bound = checked }
@@ -187,7 +187,7 @@ extension AlterTableDecider {
   private func orderColumns(of table: TableDefinition, like columns: [ColumnDefinition]) throws(Rejection) {
     let positions = columns.compactMap { table.columnNumber($0.name) }
     guard positions != positions.sorted() else { return }
-    try decision.require(FeatureLevel.reorderedPartitions, "partitions with another order of columns")
+    try decision.require(FeatureLevel.moreDefinitions, "partitions with another order of columns")
     try ColumnArrangement(decision: decision, positions: positions).apply(to: table.id)
   }
 

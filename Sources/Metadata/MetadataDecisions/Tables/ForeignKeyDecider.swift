@@ -37,7 +37,7 @@ struct ForeignKeyDecider {
   func foreignKey(
     _ draft: ForeignKeyDraft, of table: TableDefinition, id: ObjectID, ownKeys: [UniqueColumns], taken: Set<ExactText>
   ) throws(Rejection) -> ForeignKeyDefinition {
-    try decision.require(FeatureLevel.foreignKeys, "foreign keys")
+    try decision.require(FeatureLevel.definitions, "foreign keys")
     if table.partition != nil {
       try checkOfPartition(isMatchFull: draft.options.isMatchFull && draft.columns.count > 1)
     }

@@ -19,9 +19,6 @@ struct GlobalIndexDecider {
     let isFilling = state.phase == .writeOnly || state.phase == .filling
     switch command {
     case .request(let options):
-      if !options.includedAttributes.isEmpty {
-        try decision.require(FeatureLevel.coveringEntries, "global indexes with chosen columns")
-      }
       if state.entryTableID != nil, state.request ?? GlobalIndex.Options() != options || indexes.isOutdated(index) {
         state.phase = .retiring
       }
@@ -101,7 +98,6 @@ struct GlobalIndexDecider {
 
   /// A split asks for the global indexes of the keys that exist. This does so for later ones.
   private func requestForNewKeys() throws(Rejection) {
-    guard image.featureLevel >= FeatureLevel.computedEntries else { return }
     for case .indexCreated(let created) in decision.events {
       guard let index = image.indexes[created.id], image.spansPieces(index), indexes.state(of: index) == nil,
         image.tables[index.tableID]?.isEntryTable == false

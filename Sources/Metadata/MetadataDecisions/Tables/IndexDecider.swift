@@ -55,7 +55,7 @@ struct IndexDecider {
       $0.parentID == nil && $0.parts == index.parts && $0.isUnique == index.isUnique
         && $0.constraint == index.constraint && $0.options == index.options
     }
-    if var like, decision.image.featureLevel >= FeatureLevel.alterations {
+    if var like, decision.image.featureLevel >= FeatureLevel.definitions {
       like.parentID = index.id
       decision.emit(.indexAltered(like))
       return false

@@ -12,7 +12,7 @@ extension TransactionDecider {
         hint: "Repeat the transaction.")
     }
     for command in commands where !command.isDefinition {
-      if case .createDatabase = command, decision.image.featureLevel >= FeatureLevel.databaseCopies { continue }
+      if case .createDatabase = command, decision.image.featureLevel >= FeatureLevel.moreDefinitions { continue }
       throw Rejection(.featureNotSupported, "\(command.kind.rawValue) cannot be part of a transaction")
     }
     let before = decision.image.including(id)

@@ -20,7 +20,7 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
-/// A trigger, policy, publication, property or option of an object, with which it is dropped. Since feature level 6.
+/// A trigger, policy, publication, property or option of an object, with which it is dropped. Since feature level 7.
 package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -50,7 +50,7 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     set {content = .policy(newValue)}
   }
 
-  /// Of a view. Below feature level 19 also a property, as text.
+  /// Of a view. Below feature level 29 also a property, as text.
   package var option: String {
     get {
       if case .option(let v)? = content {return v}
@@ -101,7 +101,7 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
   package nonisolated enum OneOf_Content: Equatable, Sendable {
     case trigger(Kunlog_Metadata_V1_Attachment.Trigger)
     case policy(Kunlog_Metadata_V1_Attachment.Policy)
-    /// Of a view. Below feature level 19 also a property, as text.
+    /// Of a view. Below feature level 29 also a property, as text.
     case option(String)
     case publication(Kunlog_Metadata_V1_Attachment.Publication)
     case membership(Kunlog_Metadata_V1_Attachment.Membership)
@@ -169,7 +169,7 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     package init() {}
   }
 
-  /// Of a database; its owner is its dependency. Since feature level 16.
+  /// Of a database; its owner is its dependency. Since feature level 17.
   package nonisolated struct Publication: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -187,7 +187,7 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     package init() {}
   }
 
-  /// Of a table or schema, with the name of its publication, which is its dependency. Since feature level 16.
+  /// Of a table or schema, with the name of its publication, which is its dependency. Since feature level 17.
   package nonisolated struct Membership: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -204,7 +204,7 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     package init() {}
   }
 
-  /// CREATE STATISTICS. Since feature level 23.
+  /// CREATE STATISTICS. Since feature level 29.
   package nonisolated struct StatisticsObject: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for

@@ -77,7 +77,7 @@ package nonisolated struct Kunlog_Metadata_V1_ImageAtRequest: Sendable {
     set {moment = .timeMicroseconds(newValue)}
   }
 
-  /// Instead of a moment: an image with nothing but the decisions that are open now. Since feature level 20.
+  /// Instead of a moment: an image with nothing but the decisions that are open now. Since feature level 29.
   package var onlyTransactions: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -806,7 +806,7 @@ package nonisolated struct Kunlog_Metadata_V1_SearchResponse: Sendable {
       set {_uniqueStorage()._text = newValue}
     }
 
-    /// The drop of a property or publication, in the form of feature level 19. Older records have only the id of what they drop.
+    /// The drop of a property or publication, in the form of feature level 29. Older records have only the id of what they drop.
     package var typedDrop: Kunlog_Metadata_V1_Event {
       get {_storage._typedDrop ?? Kunlog_Metadata_V1_Event()}
       set {_uniqueStorage()._typedDrop = newValue}

@@ -336,7 +336,7 @@ package nonisolated struct Kunlog_Metadata_V1_DataType: Sendable {
 
   package var modifier: Int32 = 0
 
-  /// The oid in pg_collation; 0: none was named. Since feature level 5.
+  /// The oid in pg_collation; 0: none was named. Since feature level 7.
   package var collation: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -391,7 +391,7 @@ package nonisolated struct Kunlog_Metadata_V1_Column: Sendable {
   /// GENERATED ALWAYS AS (…) STORED: `default_expression` is computed from the row's other columns.
   package var generated: Bool = false
 
-  /// Whether a float column stores -0 with its sign. Since feature level 24.
+  /// Whether a float column stores -0 with its sign. Since feature level 29.
   package var keepsNegativeZero: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -452,7 +452,7 @@ package nonisolated struct Kunlog_Metadata_V1_Partitioning: Sendable {
   /// Column numbers from 1.
   package var columns: [UInt32] = []
 
-  /// Since feature level 15. If there are any, they are the key, and `columns` are those that they read.
+  /// Since feature level 17. If there are any, they are the key, and `columns` are those that they read.
   package var expressions: [Kunlog_Metadata_V1_IndexExpression] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -799,26 +799,26 @@ package nonisolated struct Kunlog_Metadata_V1_Table: @unchecked Sendable {
     set {_uniqueStorage()._conversions = newValue}
   }
 
-  /// Since feature level 20. Rises when a new type of the split key leaves rows in the wrong pieces.
+  /// Since feature level 29. Rises when a new type of the split key leaves rows in the wrong pieces.
   package var splitKeyVersion: UInt32 {
     get {_storage._splitKeyVersion}
     set {_uniqueStorage()._splitKeyVersion = newValue}
   }
 
-  /// Since feature level 4. Partitions obey those of their parents.
+  /// Since feature level 7. Partitions obey those of their parents.
   package var foreignKeys: [Kunlog_Metadata_V1_ForeignKey] {
     get {_storage._foreignKeys}
     set {_uniqueStorage()._foreignKeys = newValue}
   }
 
-  /// Since feature level 19. For each IndexExpression.value_number from 1, the attribute of its hidden column, or 0 if the number is
+  /// Since feature level 29. For each IndexExpression.value_number from 1, the attribute of its hidden column, or 0 if the number is
   /// unused. These attributes are also in `dropped_attributes`.
   package var valueAttributes: [UInt32] {
     get {_storage._valueAttributes}
     set {_uniqueStorage()._valueAttributes = newValue}
   }
 
-  /// Since feature level 24. A partition lists `columns` in its parent's order. If it was declared in another order, these are
+  /// Since feature level 29. A partition lists `columns` in its parent's order. If it was declared in another order, these are
   /// their declared positions from 1, which their attribute numbers follow. Columns beyond this list are at their declared positions.
   package var declaredPositions: [UInt32] {
     get {_storage._declaredPositions}
@@ -924,7 +924,7 @@ package nonisolated struct Kunlog_Metadata_V1_IndexExpression: Sendable {
   /// Clears the value of `type`. Subsequent reads from it will return its default value.
   package mutating func clearType() {self._type = nil}
 
-  /// Since feature level 19. Unless it is 0, compute nodes compute the value, and `storage_expression` reads its hidden column.
+  /// Since feature level 29. Unless it is 0, compute nodes compute the value, and `storage_expression` reads its hidden column.
   package var valueNumber: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -957,10 +957,10 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
 
   package var deferral: Kunlog_Metadata_V1_Deferral = .none
 
-  /// Tablets know the types and operator classes of its parts. Since feature level 15.
+  /// Tablets know the types and operator classes of its parts. Since feature level 17.
   package var typedKeys: Bool = false
 
-  /// NULLS NOT DISTINCT. This and the following since feature level 15.
+  /// NULLS NOT DISTINCT. This and the following since feature level 17.
   package var nullsAreEqual: Bool = false
 
   /// Of an exclusion constraint: the operator of each part.
@@ -1207,7 +1207,7 @@ package nonisolated struct Kunlog_Metadata_V1_Role: Sendable {
   /// -1: no limit.
   package var connectionLimit: Int32 = 0
 
-  /// SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey; never a password. Since feature level 5 a blank and the verifier
+  /// SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey; never a password. Since feature level 7 a blank and the verifier
   /// of mysql_native_password may follow.
   package var verifier: String {
     get {_verifier ?? String()}

@@ -253,7 +253,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .setTableOptions(newValue)}
   }
 
-  /// Since feature level 4.
+  /// Since feature level 7.
   package var alterTable: Kunlog_Metadata_V1_AlterTable {
     get {
       if case .alterTable(let v)? = kind {return v}
@@ -419,7 +419,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .settleTransactions(newValue)}
   }
 
-  /// Since feature level 4.
+  /// Since feature level 7.
   package var addDefinitions: Kunlog_Metadata_V1_AddDefinitions {
     get {
       if case .addDefinitions(let v)? = kind {return v}
@@ -607,7 +607,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .setNodeLoops(newValue)}
   }
 
-  /// Since feature level 18.
+  /// Since feature level 29.
   package var beginEpoch: Kunlog_Metadata_V1_BeginEpoch {
     get {
       if case .beginEpoch(let v)? = kind {return v}
@@ -640,7 +640,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .setShardClass(newValue)}
   }
 
-  /// Since feature level 12.
+  /// Since feature level 17.
   package var setShardFullsync: Kunlog_Metadata_V1_SetShardFullsync {
     get {
       if case .setShardFullsync(let v)? = kind {return v}
@@ -649,7 +649,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .setShardFullsync(newValue)}
   }
 
-  /// Since feature level 4.
+  /// Since feature level 7.
   package var setComment: Kunlog_Metadata_V1_Comment {
     get {
       if case .setComment(let v)? = kind {return v}
@@ -658,7 +658,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .setComment(newValue)}
   }
 
-  /// Since feature level 6.
+  /// Since feature level 7.
   package var setAttachment: Kunlog_Metadata_V1_Attachment {
     get {
       if case .setAttachment(let v)? = kind {return v}
@@ -707,7 +707,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .createTemporarySchema(newValue)}
   }
 
-  /// type.proto. Since feature level 4. A new type has no id.
+  /// type.proto. Since feature level 7. A new type has no id.
   package var createType: Kunlog_Metadata_V1_Type {
     get {
       if case .createType(let v)? = kind {return v}
@@ -749,7 +749,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .dropExtensions(newValue)}
   }
 
-  /// stream.proto. Since feature level 16.
+  /// stream.proto. Since feature level 17.
   package var createSlot: Kunlog_Metadata_V1_ReplicationSlot {
     get {
       if case .createSlot(let v)? = kind {return v}
@@ -814,7 +814,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .reportImport(newValue)}
   }
 
-  /// Since feature level 20.
+  /// Since feature level 29.
   package var requestGlobalIndex: Kunlog_Metadata_V1_RequestGlobalIndex {
     get {
       if case .requestGlobalIndex(let v)? = kind {return v}
@@ -897,7 +897,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     case dropRole(Kunlog_Metadata_V1_DropRole)
     /// Since feature level 3.
     case setTableOptions(Kunlog_Metadata_V1_SetTableOptions)
-    /// Since feature level 4.
+    /// Since feature level 7.
     case alterTable(Kunlog_Metadata_V1_AlterTable)
     case alterObject(Kunlog_Metadata_V1_AlterObject)
     /// privilege.proto.
@@ -923,7 +923,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     case decideTransaction(Kunlog_Metadata_V1_DecideTransaction)
     case resolveTransaction(Kunlog_Metadata_V1_ResolveTransaction)
     case settleTransactions(Kunlog_Metadata_V1_SettleTransactions)
-    /// Since feature level 4.
+    /// Since feature level 7.
     case addDefinitions(Kunlog_Metadata_V1_AddDefinitions)
     case undoDefinitions(Kunlog_Metadata_V1_UndoDefinitions)
     /// manager.proto.
@@ -950,30 +950,30 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     case markNodeWell(Kunlog_Metadata_V1_MarkNodeWell)
     case drainNode(Kunlog_Metadata_V1_DrainNode)
     case setNodeLoops(Kunlog_Metadata_V1_SetNodeLoops)
-    /// Since feature level 18.
+    /// Since feature level 29.
     case beginEpoch(Kunlog_Metadata_V1_BeginEpoch)
     case fenceEpoch(Kunlog_Metadata_V1_FenceEpoch)
     case retireEpoch(Kunlog_Metadata_V1_RetireEpoch)
     case setShardClass(Kunlog_Metadata_V1_SetShardClass)
-    /// Since feature level 12.
+    /// Since feature level 17.
     case setShardFullsync(Kunlog_Metadata_V1_SetShardFullsync)
-    /// Since feature level 4.
+    /// Since feature level 7.
     case setComment(Kunlog_Metadata_V1_Comment)
-    /// Since feature level 6.
+    /// Since feature level 7.
     case setAttachment(Kunlog_Metadata_V1_Attachment)
     case dropAttachment(Kunlog_Metadata_V1_AttachmentReference)
     case alterFunction(Kunlog_Metadata_V1_Function)
     case createDatabase(Kunlog_Metadata_V1_CreateDatabase)
     case dropDatabase(Kunlog_Metadata_V1_DropDatabase)
     case createTemporarySchema(Kunlog_Metadata_V1_CreateTemporarySchema)
-    /// type.proto. Since feature level 4. A new type has no id.
+    /// type.proto. Since feature level 7. A new type has no id.
     case createType(Kunlog_Metadata_V1_Type)
     /// Refused with 40001 where the version is not the one that follows.
     case replaceType(Kunlog_Metadata_V1_Type)
     case dropTypes(Kunlog_Metadata_V1_DropObjects)
     case createExtension(Kunlog_Metadata_V1_Extension)
     case dropExtensions(Kunlog_Metadata_V1_DropObjects)
-    /// stream.proto. Since feature level 16.
+    /// stream.proto. Since feature level 17.
     case createSlot(Kunlog_Metadata_V1_ReplicationSlot)
     case holdSlot(Kunlog_Metadata_V1_SlotClaim)
     case advanceSlot(Kunlog_Metadata_V1_SlotProgress)
@@ -982,7 +982,7 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     case planImport(Kunlog_Metadata_V1_ImportPlan)
     case requestImport(Kunlog_Metadata_V1_RequestImport)
     case reportImport(Kunlog_Metadata_V1_ReportImport)
-    /// Since feature level 20.
+    /// Since feature level 29.
     case requestGlobalIndex(Kunlog_Metadata_V1_RequestGlobalIndex)
     case advanceGlobalIndex(Kunlog_Metadata_V1_AdvanceGlobalIndex)
     case changeMirror(Kunlog_Metadata_V1_ChangeMirror)
@@ -1290,7 +1290,7 @@ package nonisolated struct Kunlog_Metadata_V1_CreateTable: Sendable {
 
   package var options: [Kunlog_Metadata_V1_Option] = []
 
-  /// Since feature level 4.
+  /// Since feature level 7.
   package var foreignKeys: [Kunlog_Metadata_V1_ForeignKeyDraft] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1484,7 +1484,7 @@ package nonisolated struct Kunlog_Metadata_V1_PartitioningDraft: Sendable {
 }
 
 /// ALTER TABLE … SET (…), RESET (…). Of a table in a table group, `shard_class` and `cold_after` change for the whole group.
-/// Since feature level 20, the id may be that of an index.
+/// Since feature level 29, the id may be that of an index.
 package nonisolated struct Kunlog_Metadata_V1_SetTableOptions: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1663,7 +1663,7 @@ package nonisolated struct Kunlog_Metadata_V1_TableAction: Sendable {
     set {kind = .alterForeignKey(newValue)}
   }
 
-  /// The former and the new text of defaults, checks, index expressions and partition keys. From feature level 19.
+  /// The former and the new text of defaults, checks, index expressions and partition keys. From feature level 29.
   package var replaceExpression: Kunlog_Metadata_V1_TableAction.Rename {
     get {
       if case .replaceExpression(let v)? = kind {return v}
@@ -1694,7 +1694,7 @@ package nonisolated struct Kunlog_Metadata_V1_TableAction: Sendable {
     /// By name: all rows satisfy it.
     case validateForeignKey(String)
     case alterForeignKey(Kunlog_Metadata_V1_TableAction.AlterForeignKey)
-    /// The former and the new text of defaults, checks, index expressions and partition keys. From feature level 19.
+    /// The former and the new text of defaults, checks, index expressions and partition keys. From feature level 29.
     case replaceExpression(Kunlog_Metadata_V1_TableAction.Rename)
 
   }

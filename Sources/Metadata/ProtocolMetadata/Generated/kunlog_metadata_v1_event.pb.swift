@@ -128,7 +128,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .nodeLoopsSet(newValue)}
   }
 
-  /// topology.proto. Since feature level 18.
+  /// topology.proto. Since feature level 29.
   package var epochBegun: Kunlog_Metadata_V1_LoopEpoch {
     get {
       if case .epochBegun(let v)? = kind {return v}
@@ -211,7 +211,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .shardClassSet(newValue)}
   }
 
-  /// Since feature level 12.
+  /// Since feature level 17.
   package var shardFullsyncSet: Kunlog_Metadata_V1_ShardFullsyncSet {
     get {
       if case .shardFullsyncSet(let v)? = kind {return v}
@@ -463,7 +463,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .tableOptionsChanged(newValue)}
   }
 
-  /// AlterTable, AlterObject: whole new definitions. Since feature level 4.
+  /// AlterTable, AlterObject: whole new definitions. Since feature level 7.
   package var tableAltered: Kunlog_Metadata_V1_TableAltered {
     get {
       if case .tableAltered(let v)? = kind {return v}
@@ -539,7 +539,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .roleRevoked(newValue)}
   }
 
-  /// schema_change.proto. Since feature level 4.
+  /// schema_change.proto. Since feature level 7.
   package var schemaChangePaused: Kunlog_Metadata_V1_SchemaChangePaused {
     get {
       if case .schemaChangePaused(let v)? = kind {return v}
@@ -589,7 +589,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .tabletCleared(newValue)}
   }
 
-  /// Since feature level 20.
+  /// Since feature level 29.
   package var mirrorChanged: Kunlog_Metadata_V1_MirrorChanged {
     get {
       if case .mirrorChanged(let v)? = kind {return v}
@@ -632,7 +632,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .transactionsSettled(newValue)}
   }
 
-  /// AddDefinitions. The shards create the new tablets; nobody else sees the definitions before the commit. Since feature level 4.
+  /// AddDefinitions. The shards create the new tablets; nobody else sees the definitions before the commit. Since feature level 7.
   package var definitionsAdded: Kunlog_Metadata_V1_DefinitionsAdded {
     get {
       if case .definitionsAdded(let v)? = kind {return v}
@@ -819,7 +819,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .migrationProgressed(newValue)}
   }
 
-  /// SetComment. Since feature level 4.
+  /// SetComment. Since feature level 7.
   package var commentChanged: Kunlog_Metadata_V1_Comment {
     get {
       if case .commentChanged(let v)? = kind {return v}
@@ -828,7 +828,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .commentChanged(newValue)}
   }
 
-  /// Since feature level 6.
+  /// Since feature level 7.
   package var attachmentSet: Kunlog_Metadata_V1_Attachment {
     get {
       if case .attachmentSet(let v)? = kind {return v}
@@ -845,7 +845,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .attachmentDropped(newValue)}
   }
 
-  /// DropDatabase. Since feature level 4.
+  /// DropDatabase. Since feature level 7.
   package var databaseDropped: Kunlog_Metadata_V1_DatabaseDropped {
     get {
       if case .databaseDropped(let v)? = kind {return v}
@@ -863,7 +863,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .databaseAltered(newValue)}
   }
 
-  /// type.proto. Since feature level 4.
+  /// type.proto. Since feature level 7.
   package var typeCreated: Kunlog_Metadata_V1_Type {
     get {
       if case .typeCreated(let v)? = kind {return v}
@@ -904,7 +904,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .extensionDropped(newValue)}
   }
 
-  /// stream.proto. Since feature level 16.
+  /// stream.proto. Since feature level 17.
   package var slotSet: Kunlog_Metadata_V1_ReplicationSlot {
     get {
       if case .slotSet(let v)? = kind {return v}
@@ -945,7 +945,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .importProgressed(newValue)}
   }
 
-  /// SetAttachment and DropAttachment, by the attachment's content. A drop has the last content. Since feature level 19.
+  /// SetAttachment and DropAttachment, by the attachment's content. A drop has the last content. Since feature level 29.
   package var rowSecuritySet: Kunlog_Metadata_V1_Attachment {
     get {
       if case .rowSecuritySet(let v)? = kind {return v}
@@ -1076,7 +1076,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case nodeReturned(Kunlog_Metadata_V1_NodeReturned)
     case nodeDrainBegun(Kunlog_Metadata_V1_NodeDrainBegun)
     case nodeLoopsSet(Kunlog_Metadata_V1_NodeLoopsSet)
-    /// topology.proto. Since feature level 18.
+    /// topology.proto. Since feature level 29.
     case epochBegun(Kunlog_Metadata_V1_LoopEpoch)
     case epochFenced(Kunlog_Metadata_V1_LoopEpoch)
     case epochRetired(Kunlog_Metadata_V1_LoopEpoch)
@@ -1089,7 +1089,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case shardDrainCancelled(Kunlog_Metadata_V1_ShardDrainCancelled)
     case shardRemoved(Kunlog_Metadata_V1_ShardRemoved)
     case shardClassSet(Kunlog_Metadata_V1_ShardClassSet)
-    /// Since feature level 12.
+    /// Since feature level 17.
     case shardFullsyncSet(Kunlog_Metadata_V1_ShardFullsyncSet)
     /// Since feature level 29.
     case shardServersDeclared(Kunlog_Metadata_V1_ShardServersDeclared)
@@ -1131,7 +1131,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case schemaChangeFailed(Kunlog_Metadata_V1_SchemaChangeFailed)
     /// SetTableOptions. Managers move what belongs on shards of another class. Since feature level 3.
     case tableOptionsChanged(Kunlog_Metadata_V1_TableOptionsChanged)
-    /// AlterTable, AlterObject: whole new definitions. Since feature level 4.
+    /// AlterTable, AlterObject: whole new definitions. Since feature level 7.
     case tableAltered(Kunlog_Metadata_V1_TableAltered)
     case indexAltered(Kunlog_Metadata_V1_Index)
     case schemaAltered(Kunlog_Metadata_V1_Schema)
@@ -1144,7 +1144,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case privilegesChanged(Kunlog_Metadata_V1_PrivilegesChanged)
     case roleGranted(Kunlog_Metadata_V1_RoleGranted)
     case roleRevoked(Kunlog_Metadata_V1_RoleRevoked)
-    /// schema_change.proto. Since feature level 4.
+    /// schema_change.proto. Since feature level 7.
     case schemaChangePaused(Kunlog_Metadata_V1_SchemaChangePaused)
     case schemaChangeResumed(Kunlog_Metadata_V1_SchemaChangeResumed)
     case schemaChangeStated(Kunlog_Metadata_V1_SchemaChangeStated)
@@ -1152,7 +1152,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case tabletCreated(Kunlog_Metadata_V1_Tablet)
     case tabletDropped(Kunlog_Metadata_V1_TabletDropped)
     case tabletCleared(Kunlog_Metadata_V1_TabletCleared)
-    /// Since feature level 20.
+    /// Since feature level 29.
     case mirrorChanged(Kunlog_Metadata_V1_MirrorChanged)
     /// RecordNote. Nobody reacts: it is there to be read with the rest of the history. Since feature level 2.
     case noteRecorded(Kunlog_Metadata_V1_NoteRecorded)
@@ -1160,7 +1160,7 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case transactionDecided(Kunlog_Metadata_V1_TransactionDecided)
     case transactionResolved(Kunlog_Metadata_V1_TransactionResolved)
     case transactionsSettled(Kunlog_Metadata_V1_TransactionsSettled)
-    /// AddDefinitions. The shards create the new tablets; nobody else sees the definitions before the commit. Since feature level 4.
+    /// AddDefinitions. The shards create the new tablets; nobody else sees the definitions before the commit. Since feature level 7.
     case definitionsAdded(Kunlog_Metadata_V1_DefinitionsAdded)
     case definitionsUndone(Kunlog_Metadata_V1_DefinitionsUndone)
     /// manager.proto. Since feature level 3.
@@ -1186,28 +1186,28 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case migrationReverseRequested(Kunlog_Metadata_V1_MigrationReverseRequested)
     case migrationReverseGivenUp(Kunlog_Metadata_V1_MigrationReverseGivenUp)
     case migrationProgressed(Kunlog_Metadata_V1_MigrationProgressed)
-    /// SetComment. Since feature level 4.
+    /// SetComment. Since feature level 7.
     case commentChanged(Kunlog_Metadata_V1_Comment)
-    /// Since feature level 6.
+    /// Since feature level 7.
     case attachmentSet(Kunlog_Metadata_V1_Attachment)
     case attachmentDropped(Kunlog_Metadata_V1_AttachmentReference)
-    /// DropDatabase. Since feature level 4.
+    /// DropDatabase. Since feature level 7.
     case databaseDropped(Kunlog_Metadata_V1_DatabaseDropped)
     /// AlterObject. Since feature level 7.
     case databaseAltered(Kunlog_Metadata_V1_Database)
-    /// type.proto. Since feature level 4.
+    /// type.proto. Since feature level 7.
     case typeCreated(Kunlog_Metadata_V1_Type)
     case typeAltered(Kunlog_Metadata_V1_Type)
     case typeDropped(Kunlog_Metadata_V1_TypeDropped)
     case extensionCreated(Kunlog_Metadata_V1_Extension)
     case extensionDropped(Kunlog_Metadata_V1_ExtensionDropped)
-    /// stream.proto. Since feature level 16.
+    /// stream.proto. Since feature level 17.
     case slotSet(Kunlog_Metadata_V1_ReplicationSlot)
     case slotAdvanced(Kunlog_Metadata_V1_SlotProgress)
     case slotDropped(Kunlog_Metadata_V1_SlotClaim)
     case importSet(Kunlog_Metadata_V1_Import)
     case importProgressed(Kunlog_Metadata_V1_ImportProgress)
-    /// SetAttachment and DropAttachment, by the attachment's content. A drop has the last content. Since feature level 19.
+    /// SetAttachment and DropAttachment, by the attachment's content. A drop has the last content. Since feature level 29.
     case rowSecuritySet(Kunlog_Metadata_V1_Attachment)
     case rowSecurityDropped(Kunlog_Metadata_V1_Attachment)
     case roleAttributeSet(Kunlog_Metadata_V1_Attachment)

@@ -98,7 +98,7 @@ package nonisolated struct Kunlog_Metadata_V1_Function: Sendable {
   /// SQL text: one or several statements.
   package var body: String = String()
 
-  /// Since feature level 6: language, kind, security, parallel, leakproof, cost, rows, body, and "set NAME".
+  /// Since feature level 7: language, kind, security, parallel, leakproof, cost, rows, body, and "set NAME".
   /// Since 15, of aggregates: sfunc, stype, finalfunc, initcond, elements. Of operators, casts and collations: function,
   /// context, collation, and the options of their definitions.
   /// Of a body whose names are resolved: uses, the ids of the objects that it names, separated by blanks.

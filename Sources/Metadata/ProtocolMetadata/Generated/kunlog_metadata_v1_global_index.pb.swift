@@ -20,7 +20,7 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
-/// The global index of one index, as a property of its table. Since feature level 20.
+/// The global index of one index, as a property of its table. Since feature level 29.
 package nonisolated struct Kunlog_Metadata_V1_GlobalIndex: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -115,7 +115,7 @@ package nonisolated struct Kunlog_Metadata_V1_GlobalIndex: Sendable {
     /// Consecutive integers share a piece of the entry table.
     package var hashesRuns: Bool = false
 
-    /// Further columns that entries have, by attribute number. Since feature level 21.
+    /// Further columns that entries have, by attribute number. Since feature level 29.
     package var includedAttributes: [UInt32] = []
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()

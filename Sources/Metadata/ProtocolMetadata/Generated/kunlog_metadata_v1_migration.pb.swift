@@ -254,7 +254,7 @@ package nonisolated struct Kunlog_Metadata_V1_MigrationOptions: Sendable {
   /// the tablet's copies.
   package var dropsCopy: Bool = false
 
-  /// Set for a split or merge. The migration's tablet is the first source. Since feature level 13.
+  /// Set for a split or merge. The migration's tablet is the first source. Since feature level 17.
   package var reshaping: Kunlog_Metadata_V1_Reshaping {
     get {_reshaping ?? Kunlog_Metadata_V1_Reshaping()}
     set {_reshaping = newValue}
@@ -264,7 +264,7 @@ package nonisolated struct Kunlog_Metadata_V1_MigrationOptions: Sendable {
   /// Clears the value of `reshaping`. Subsequent reads from it will return its default value.
   package mutating func clearReshaping() {self._reshaping = nil}
 
-  /// The manager has planned it by itself. Like a split, it fails if a statement changes its table. Since feature level 13.
+  /// The manager has planned it by itself. Like a split, it fails if a statement changes its table. Since feature level 17.
   package var isAutomatic: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()

@@ -20,7 +20,7 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
-/// What privileges concern, if not the object itself. Since feature level 5.
+/// What privileges concern, if not the object itself. Since feature level 7.
 package nonisolated struct Kunlog_Metadata_V1_PrivilegeScope: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for

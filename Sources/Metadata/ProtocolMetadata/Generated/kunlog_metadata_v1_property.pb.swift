@@ -20,7 +20,7 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
-/// A fact about a table, view, role, database or scheduled event. Since feature level 19.
+/// A fact about a table, view, role, database or scheduled event. Since feature level 29.
 ///
 /// A member of type bool is always true: dropping the attachment turns it off.
 package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
@@ -219,7 +219,7 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     set {value = .globalIndex(newValue)}
   }
 
-  /// Of a table. Since feature level 21.
+  /// Of a table. Since feature level 29.
   package var unlogged: Bool {
     get {
       if case .unlogged(let v)? = value {return v}
@@ -228,7 +228,7 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     set {value = .unlogged(newValue)}
   }
 
-  /// Of a partition, for a row trigger of a table above it. Since feature level 24.
+  /// Of a partition, for a row trigger of a table above it. Since feature level 29.
   package var triggerFiring: Kunlog_Metadata_V1_Property.TriggerFiring {
     get {
       if case .triggerFiring(let v)? = value {return v}
@@ -275,9 +275,9 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     /// The times of a scheduled event that nodes have claimed.
     case claimedRuns(Kunlog_Metadata_V1_Property.Runs)
     case globalIndex(Kunlog_Metadata_V1_GlobalIndex)
-    /// Of a table. Since feature level 21.
+    /// Of a table. Since feature level 29.
     case unlogged(Bool)
-    /// Of a partition, for a row trigger of a table above it. Since feature level 24.
+    /// Of a partition, for a row trigger of a table above it. Since feature level 29.
     case triggerFiring(Kunlog_Metadata_V1_Property.TriggerFiring)
 
   }

@@ -36,7 +36,7 @@ package nonisolated struct Kunlog_Metadata_V1_SchemaChangePlanned: Sendable {
   /// In order.
   package var steps: [String] = []
 
-  /// The session that carries it out. Once its compute node is gone, the change fails. Since feature level 4, like the
+  /// The session that carries it out. Once its compute node is gone, the change fails. Since feature level 7, like the
   /// following fields.
   package var session: Kunlog_Metadata_V1_SessionReference {
     get {_session ?? Kunlog_Metadata_V1_SessionReference()}
@@ -163,7 +163,7 @@ package nonisolated struct Kunlog_Metadata_V1_SchemaChangeFailed: Sendable {
   package init() {}
 }
 
-/// Event. Shards copy no rows until it is resumed. Since feature level 4.
+/// Event. Shards copy no rows until it is resumed. Since feature level 7.
 package nonisolated struct Kunlog_Metadata_V1_SchemaChangePaused: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -178,7 +178,7 @@ package nonisolated struct Kunlog_Metadata_V1_SchemaChangePaused: Sendable {
   package init() {}
 }
 
-/// Event. Since feature level 4.
+/// Event. Since feature level 7.
 package nonisolated struct Kunlog_Metadata_V1_SchemaChangeResumed: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -191,7 +191,7 @@ package nonisolated struct Kunlog_Metadata_V1_SchemaChangeResumed: Sendable {
   package init() {}
 }
 
-/// Event. The statement that has led to the other events of the record. Since feature level 4.
+/// Event. The statement that has led to the other events of the record. Since feature level 7.
 package nonisolated struct Kunlog_Metadata_V1_SchemaChangeStated: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for

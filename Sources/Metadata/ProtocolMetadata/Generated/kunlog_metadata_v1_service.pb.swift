@@ -60,7 +60,7 @@ package nonisolated struct Kunlog_Metadata_V1_AppendRequest: Sendable {
   /// The epoch in which the asker manages: refused (40001) once it has ended, with who manages now. 0: not asked as a manager.
   package var managerEpoch: UInt64 = 0
 
-  /// The epoch of the compute node's loop that asks: refused (40001) once it is fenced. 0: none. Since feature level 18.
+  /// The epoch of the compute node's loop that asks: refused (40001) once it is fenced. 0: none. Since feature level 29.
   package var loopEpoch: UInt64 = 0
 
   /// The index of the catalog for which DDL was planned. The request is refused (40001) if a later record has redefined a name that
@@ -286,7 +286,7 @@ package nonisolated struct Kunlog_Metadata_V1_SubscribeRequest: Sendable {
   package var maximumStalenessMilliseconds: UInt32 = 0
 
   /// For Kunlog's own nodes, which read `SealedSubscribeResponse`: records with only outcomes of transactions may be replaced by an
-  /// `OutcomeSummary`. Ignored with a filter, with `end_at_present`, and below feature level 20.
+  /// `OutcomeSummary`. Ignored with a filter, with `end_at_present`, and below feature level 29.
   package var allowSummaries: Bool = false
 
   /// The shard whose decisions the summaries list; 0: none.

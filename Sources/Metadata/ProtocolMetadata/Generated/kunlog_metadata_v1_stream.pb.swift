@@ -249,10 +249,10 @@ package nonisolated struct Kunlog_Metadata_V1_ImportPlan: Sendable {
   /// A folder of mydumper on the managers' machines, which has the rows; empty: the source has them.
   package var dumpFolder: String = String()
 
-  /// Imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 21.
+  /// Imported roles keep SUPERUSER, CREATEROLE, REPLICATION and BYPASSRLS. Since feature level 29.
   package var keepsRoleAttributes: Bool = false
 
-  /// Objects keep the owners that they have at the source. Since feature level 21.
+  /// Objects keep the owners that they have at the source. Since feature level 29.
   package var keepsOwners: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -282,7 +282,7 @@ package nonisolated struct Kunlog_Metadata_V1_ImportProgress: Sendable {
   /// How long writes stood at the last cut.
   package var stopMilliseconds: UInt64 = 0
 
-  /// Of a comparison that is running. Since feature level 21.
+  /// Of a comparison that is running. Since feature level 29.
   package var comparedRows: UInt64 = 0
 
   package var tablesToCompare: UInt32 = 0
@@ -292,7 +292,7 @@ package nonisolated struct Kunlog_Metadata_V1_ImportProgress: Sendable {
   package init() {}
 }
 
-/// Both sides of an import were equal. Since feature level 21.
+/// Both sides of an import were equal. Since feature level 29.
 package nonisolated struct Kunlog_Metadata_V1_ImportProof: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -365,7 +365,7 @@ package nonisolated struct Kunlog_Metadata_V1_Import: @unchecked Sendable {
   /// Clears the value of `progress`. Subsequent reads from it will return its default value.
   package mutating func clearProgress() {_uniqueStorage()._progress = nil}
 
-  /// Of the last cutover, unless that was given up. Since feature level 21.
+  /// Of the last cutover, unless that was given up. Since feature level 29.
   package var proof: Kunlog_Metadata_V1_ImportProof {
     get {_storage._proof ?? Kunlog_Metadata_V1_ImportProof()}
     set {_uniqueStorage()._proof = newValue}
@@ -375,7 +375,7 @@ package nonisolated struct Kunlog_Metadata_V1_Import: @unchecked Sendable {
   /// Clears the value of `proof`. Subsequent reads from it will return its default value.
   package mutating func clearProof() {_uniqueStorage()._proof = nil}
 
-  /// Tables that must be copied again. Since feature level 21.
+  /// Tables that must be copied again. Since feature level 29.
   package var tablesToResync: [String] {
     get {_storage._tablesToResync}
     set {_uniqueStorage()._tablesToResync = newValue}
@@ -438,7 +438,7 @@ package nonisolated struct Kunlog_Metadata_V1_ReportImport: @unchecked Sendable 
     set {_uniqueStorage()._pauses = newValue}
   }
 
-  /// From feature level 21, the phases cutting and reversing begin only with a proof.
+  /// From feature level 29, the phases cutting and reversing begin only with a proof.
   package var proof: Kunlog_Metadata_V1_ImportProof {
     get {_storage._proof ?? Kunlog_Metadata_V1_ImportProof()}
     set {_uniqueStorage()._proof = newValue}

@@ -325,7 +325,7 @@ package nonisolated struct Kunlog_Metadata_V1_Shard: Sendable {
   /// What its storage is for: `cold`. Empty: hot. Since feature level 3.
   package var shardClass: String = String()
 
-  /// Missing: a majority confirms commits. Since feature level 12.
+  /// Missing: a majority confirms commits. Since feature level 17.
   package var fullsync: Kunlog_Metadata_V1_Fullsync {
     get {_fullsync ?? Kunlog_Metadata_V1_Fullsync()}
     set {_fullsync = newValue}
@@ -722,7 +722,7 @@ package nonisolated struct Kunlog_Metadata_V1_Tablet: @unchecked Sendable {
     set {_uniqueStorage()._copies = newValue}
   }
 
-  /// Set if the table is split: its rows are in several tablets. Since feature level 13.
+  /// Set if the table is split: its rows are in several tablets. Since feature level 17.
   package var piece: Kunlog_Metadata_V1_Piece {
     get {_storage._piece ?? Kunlog_Metadata_V1_Piece()}
     set {_uniqueStorage()._piece = newValue}
@@ -732,7 +732,7 @@ package nonisolated struct Kunlog_Metadata_V1_Tablet: @unchecked Sendable {
   /// Clears the value of `piece`. Subsequent reads from it will return its default value.
   package mutating func clearPiece() {_uniqueStorage()._piece = nil}
 
-  /// Its table has named the shard, so the manager leaves it there. Since feature level 13.
+  /// Its table has named the shard, so the manager leaves it there. Since feature level 17.
   package var isPinned: Bool {
     get {_storage._isPinned}
     set {_uniqueStorage()._isPinned = newValue}
@@ -754,7 +754,7 @@ package nonisolated struct Kunlog_Metadata_V1_Tablet: @unchecked Sendable {
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
-/// Read-only copies of an ordinary table (docs/design/moves.md). Since feature level 20.
+/// Read-only copies of an ordinary table (docs/design/moves.md). Since feature level 29.
 package nonisolated struct Kunlog_Metadata_V1_AutomaticMirror: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -860,7 +860,7 @@ package nonisolated struct Kunlog_Metadata_V1_Piece: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// Before feature level 20: the primary key by whose first column the rows were divided.
+  /// Before feature level 29: the primary key by whose first column the rows were divided.
   package var keyID: UInt32 = 0
 
   /// A hash (docs/design/pieces.md) or a range.
@@ -876,7 +876,7 @@ package nonisolated struct Kunlog_Metadata_V1_Piece: Sendable {
   /// The manager has made it, and may merge it again.
   package var isAutomatic: Bool = false
 
-  /// Since feature level 20: the column (pg_attribute.attnum) by which the rows were divided. If the table has no such column or
+  /// Since feature level 29: the column (pg_attribute.attnum) by which the rows were divided. If the table has no such column or
   /// key, a row may be in any piece.
   package var attribute: UInt32 = 0
 

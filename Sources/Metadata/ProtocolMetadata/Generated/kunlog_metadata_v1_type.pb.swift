@@ -67,7 +67,7 @@ package nonisolated struct Kunlog_Metadata_V1_Type: Sendable {
     set {kind = .composite(newValue)}
   }
 
-  /// Of a composite type: the scales of numeric ranges in its fields do not matter. Since feature level 23.
+  /// Of a composite type: the scales of numeric ranges in its fields do not matter. Since feature level 29.
   package var comparesByValue: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()

@@ -50,9 +50,9 @@ package struct MySQLProgram: Sendable, Hashable {
   package var mode: MySQLMode = []
   /// `sql_mode`.
   package var modeText = ""
-  /// `collation_connection`. Before `FeatureLevel.characterSets`, it is nil if it has the order of the default.
+  /// `collation_connection`. Before `FeatureLevel.mysqlPrograms`, it is nil.
   package var collation: MySQLCollation?
-  /// That of its database at its creation, for variables that name none. Before `FeatureLevel.characterSets`, it is nil.
+  /// That of its database at its creation, for variables that name none. Before `FeatureLevel.mysqlPrograms`, it is nil.
   package internal(set) var databaseCollation: MySQLCollation?
 
   // What ALTER does not name is nil there.

@@ -64,7 +64,7 @@ extension Analyzer {
   /// The places of the columns that CYCLE … RESTRICT does not name; empty without that clause.
   func columnsOutsideCycle(of table: CommonTable, _ columns: [RangeTable.Column]) throws(SQLError) -> [Int] {
     guard !table.cycleColumns.isEmpty else { return [] }
-    try requireLevel(FeatureLevel.mysqlQueries, for: "CYCLE", at: table.location)
+    try requireLevel(FeatureLevel.mysqlFunctions, for: "CYCLE", at: table.location)
     var rest = Array(columns.indices)
     for name in table.cycleColumns {
       guard let place = rest.firstIndex(where: { isSameName(columns[$0].name, name) }) else {

@@ -11,7 +11,7 @@ final class Analyzer: AnalyzerPart {
   var text: String?
   /// The dialect of what is being analysed; nil: PostgreSQL's. MySQL's rules are in the folder `MySQL`.
   var mysql: MySQLMode?
-  /// Within a stored expression of MySQL's dialect, the feature level whose results it keeps; 0 if it is older than level 22.
+  /// Within a stored expression of MySQL's dialect, its `StoredGeneration`; 0 if it is older than feature level 29.
   var expressionLevel: UInt32?
   /// Whether that expression follows the session's `MySQLSettings.forTables`, as defaults always do.
   var followsSession = false
@@ -20,10 +20,8 @@ final class Analyzer: AnalyzerPart {
   var literalWidths = CharacterSets.LiteralWidths()
   var latin1Uses = Latin1Bytes.Uses()
   var isInOlderExpression: Bool { expressionLevel == 0 }
-  var hasRevisedColumns: Bool {
-    follows(level: FeatureLevel.revisedColumns)
-  }
-  var hasMySQLOrders: Bool { follows(level: FeatureLevel.mysqlOrders) }
+  var hasRevisedColumns: Bool { follows(StoredGeneration.mysqlFunctions) }
+  var hasMySQLOrders: Bool { follows(StoredGeneration.mysqlOrders) }
   /// The column whose default is being analysed, and the calls of `RAND(seed)` so far. Together they name a series.
   var randomSeries = (column: "", count: 0)
   /// For each subquery that `drawingForEachRow` has correlated, the query as it was written.
@@ -75,8 +73,8 @@ final class Analyzer: AnalyzerPart {
   var isForDisplay = false
   /// Whether the text only runs, and no definition stores it.
   var isTransient = false
-  /// See `Planner.formerFunctionLevel`; also set within the expressions of an older index.
-  lazy var formerFunctionLevel = planner.formerFunctionLevel ?? planner.session.variables?.formerFunctionLevel
+  /// See `Planner.formerGeneration`; also set within the expressions of an older index.
+  lazy var formerGeneration = planner.formerGeneration ?? planner.session.variables?.formerGeneration
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.

@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// The built-in functions that have a new implementation from `FeatureLevel.moreFunctions` on.
+/// The built-in functions that have a new implementation from `FeatureLevel.revisedFunctions` on.
 enum FunctionRevisions {
   /// nil also for constants that both implementations read alike, so that older indexes still serve the statement.
   static func sql(for signature: FunctionSignature, _ arguments: [TypedExpression]) -> String? {
@@ -21,8 +21,8 @@ enum FunctionRevisions {
     }
   }
 
-  /// The same for the earlier revision, `FeatureLevel.revisedFunctions`.
-  static func sqlOfLevel22(for signature: FunctionSignature, _ arguments: [TypedExpression]) -> String? {
+  /// The same for SIMILAR patterns and web searches, which are also revised in `FunctionGeneration.formerRoutines`.
+  static func patternSQL(for signature: FunctionSignature, _ arguments: [TypedExpression]) -> String? {
     func literal(_ place: Int) -> String? {
       if case .constant(.text(let text), _) = arguments[place].unwrapped { text } else { nil }
     }

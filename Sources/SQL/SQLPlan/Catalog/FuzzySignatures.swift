@@ -15,6 +15,6 @@ enum FuzzySignatures {
     dmetaphone text => text pg_double_metaphone($1, 0)
     dmetaphone_alt text => text pg_double_metaphone($1, 1)
     """.split(separator: "\n").map {
-      FunctionTableReader.signature(.function, $0, featureLevel: FeatureLevel.fuzzyMatching)
+      FunctionTableReader.signature(.function, $0, featureLevel: FeatureLevel.revisedFunctions)
     }
 }

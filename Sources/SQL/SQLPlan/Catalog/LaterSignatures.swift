@@ -1,7 +1,7 @@
 import Metadata
 import SQLTypes
 
-/// The functions and operators that came with `FeatureLevel.moreFunctions`. See `FunctionTableReader` for the format.
+/// The functions and operators that came with `FeatureLevel.revisedFunctions`. See `FunctionTableReader` for the format.
 enum LaterSignatures {
   static let all =
     ofCatalog + signatures(.function, functions) + signatures(.infixOperator, operators)
@@ -51,7 +51,7 @@ enum LaterSignatures {
 
   private static func signatures(_ kind: FunctionKind, _ table: String) -> [FunctionSignature] {
     table.split(separator: "\n").map {
-      FunctionTableReader.signature(kind, $0, featureLevel: FeatureLevel.moreFunctions)
+      FunctionTableReader.signature(kind, $0, featureLevel: FeatureLevel.revisedFunctions)
     }
   }
 }

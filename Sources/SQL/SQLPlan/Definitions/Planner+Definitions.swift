@@ -20,7 +20,7 @@ extension Planner {
 
   /// Translates a CHECK over a table's columns for the catalog and for the storage engine.
   ///
-  /// - Parameter declared: the columns' types in MySQL's dialect. Checks from before feature level 22 ignore them.
+  /// - Parameter declared: the columns' types in MySQL's dialect. Checks from before feature level 29 ignore them.
   package func check(
     _ expression: Expression, table: String, columns: [ColumnDefinition], declared: [MySQLType?] = [], text: String,
     isOfDomain: Bool = false
@@ -56,12 +56,12 @@ extension Planner {
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
     // A tablet knows only the names that objects had when they were stored. A domain's check is part of each statement.
-    let needsNames = !isOfDomain && analyzer.typing.functionLevel >= FeatureLevel.namesInChecks && typed.printsNames
+    let needsNames = !isOfDomain && analyzer.typing.hasNewestFunctions && typed.printsNames
     var storage = try typed.needsComputeNode || needsNames ? nil : writer.expression(resolved).plain
     if storage == nil || !writer.parameters.isEmpty {
       let subject = "a function that only compute nodes can run in CHECK"
       guard !StoredExpression(stored, parse: parse).isMySQL else { throw analyzer.unsupported(subject) }
-      try analyzer.requireLevel(FeatureLevel.computedChecks, for: subject, at: analyzer.location(expression))
+      try analyzer.requireLevel(FeatureLevel.computedValues, for: subject, at: analyzer.location(expression))
       // Refuses now what no write could test.
       let row = TableExpressions(definition, self)
       (_, storage) = (try row.parameter(row.analyze(stored)), nil)
@@ -249,7 +249,7 @@ extension Analyzer {
       return value.type.definition != nil && PlannerFunctions.looksUpNames(call.signature, [], .regclass)
         && (call.isCast || call.type == .json || call.type == .jsonb)
     }
-    guard usesNames, formerFunctionLevel == nil else { return }
+    guard usesNames, formerGeneration == nil else { return }
     throw unsupported(
       "comparing or printing an array or a composite value with object names in a table's definition",
       hint: "Use the type oid.")

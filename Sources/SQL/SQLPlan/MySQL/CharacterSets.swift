@@ -11,7 +11,7 @@ struct CharacterSets: AnalyzerPart {
   private var literals: Literals { analyzer.literals }
 
   /// False in older stored expressions.
-  var areRevised: Bool { analyzer.expressionLevel ?? .max >= FeatureLevel.characterSets }
+  var areRevised: Bool { analyzer.expressionLevel ?? .max >= StoredGeneration.characterSets }
 
   /// An older program may not have kept its `collation_connection`.
   var connectionWidth: UInt8 {

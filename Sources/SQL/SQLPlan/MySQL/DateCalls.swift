@@ -60,7 +60,7 @@ struct DateCalls: AnalyzerPart {
       return try typing.mysqlFunction("_last_day", a)
     case ("greatest", 2...), ("least", 2...): return try extreme(a, sign: name == "least" ? -1 : 1)
     case ("_day_second", 2):
-      try requireLevel(FeatureLevel.mysqlDates, for: "CAST AS INTERVAL", at: -1)
+      try requireLevel(FeatureLevel.mysqlFunctions, for: "CAST AS INTERVAL", at: -1)
       return try typing.mysqlFunction(name, a)
     case _ where analyzer.mysql?.contains(.allowInvalidDates) == true && Self.dayCounts.contains(name):
       return try analyzer.inDialect(analyzer.mysql?.subtracting(.allowInvalidDates)) { () throws(SQLError) in

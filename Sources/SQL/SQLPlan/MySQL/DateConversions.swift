@@ -194,7 +194,7 @@ struct DateConversions: AnalyzerPart {
     return try withStandIns([test, column], as: type, by: symbol)[1]
   }
 
-  /// Whether this is a `timestamp` column from before feature level 25, or one of PostgreSQL's dialect.
+  /// Whether this is a `timestamp` column from before feature level 29, or one of PostgreSQL's dialect.
   private func storesLastInstants(_ value: TypedExpression) -> Bool {
     guard value.type.base == .timestamptz, case .column(let relation, _, _) = value else { return false }
     return typing.declaredType(of: value).map { $0.name == .timestamp && !$0.isLimited }
@@ -246,9 +246,9 @@ extension AnalyzerPart {
 }
 
 extension Analyzer {
-  /// False in a stored expression from before that level, whose results must not change.
-  var hasRevisedDates: Bool { follows(level: FeatureLevel.mysqlDates) }
-  var hasMySQLCalendar: Bool { follows(level: FeatureLevel.mysqlCalendar) }
+  /// False in a stored expression of an older generation, whose results must not change.
+  var hasRevisedDates: Bool { follows(StoredGeneration.mysqlDates) }
+  var hasMySQLCalendar: Bool { follows(StoredGeneration.mysqlCalendar) }
 }
 
 extension MySQLMode {
@@ -257,7 +257,7 @@ extension MySQLMode {
 }
 
 extension ColumnFit {
-  /// Takes the rules of feature level 25 and later for dates and times.
+  /// Takes the revised rules for dates and times, as of the `StoredGeneration` or feature level `level`.
   package mutating func setDateRules(_ mode: MySQLMode, level: UInt32) {
     guard MySQLValue.Kind(type.stored).isTemporal else { return }
     // A dump may come from a column without limits, and must lose no value.
@@ -265,6 +265,6 @@ extension ColumnFit {
       .revised, mode.contains(.roundsTimes) ? .rounding : [], type.isLimited ? .firstInstant : [],
       type.isLimited && !mode.isRestoring ? .limited : [],
     ]
-    if level >= FeatureLevel.commonYearZero, !mode.isRestoring { dateRules.insert(.commonYearZero) }
+    if level >= StoredGeneration.commonYearZero, !mode.isRestoring { dateRules.insert(.commonYearZero) }
   }
 }

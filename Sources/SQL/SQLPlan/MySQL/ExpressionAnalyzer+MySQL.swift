@@ -52,7 +52,7 @@ extension ExpressionAnalyzer {
 
   /// The catalog keeps expressions in PostgreSQL's syntax. Those with MySQL's meaning are enclosed:
   ///
-  ///     mysql.expression(value, 'its text')  and with a third argument, converted to that one's type; a fourth is a feature level
+  ///     mysql.expression(value, 'its text')  and with a third argument, converted to that one's type; a fourth is its `StoredGeneration`
   ///     mysql.fitted(value, 'MySQLType', 'column', mode)
   func enclosedMySQL(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
     let others = try all(Array(call.arguments.dropFirst()), scope)

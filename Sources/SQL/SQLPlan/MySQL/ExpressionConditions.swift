@@ -77,7 +77,8 @@ struct ExpressionConditions: AnalyzerPart {
   }
 
   func beginStatement() {
-    guard analyzer.mysql?.contains(.strictComparisons) == true, planner.image.featureLevel >= FeatureLevel.notedErrors
+    guard analyzer.mysql?.contains(.strictComparisons) == true,
+      planner.image.featureLevel >= FeatureLevel.mysqlFunctions
     else { return }
     analyzer.checks.notedMode = analyzer.mysql
   }

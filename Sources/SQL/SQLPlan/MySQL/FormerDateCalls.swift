@@ -2,7 +2,7 @@ import MySQLValues
 import SQLTree
 import SQLTypes
 
-/// `DateCalls` before feature level 24, which stored expressions still use.
+/// `DateCalls` before feature level 29, which stored expressions still use.
 struct FormerDateCalls: AnalyzerPart {
   let analyzer: Analyzer
 

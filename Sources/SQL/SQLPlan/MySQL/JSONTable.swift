@@ -8,7 +8,7 @@ struct JSONTable: AnalyzerPart {
   let analyzer: Analyzer
 
   func item(_ call: FunctionCall, _ alias: TableAlias, _ scope: Scope) throws(SQLError) -> (FromNode, [Scope.Item]) {
-    try requireLevel(FeatureLevel.mysqlQueries, for: "JSON_TABLE", at: -1)
+    try requireLevel(FeatureLevel.mysqlFunctions, for: "JSON_TABLE", at: -1)
     let outer = exchange(&analyzer.clause, with: .from)
     defer { analyzer.clause = outer }
     let arguments = try expressions.all(call.arguments, scope)

@@ -5,7 +5,7 @@ import SQLTypes
 
 /// Texts are stored in UTF-8. Where one of the character set latin1 meets bytes, it has one byte for each character.
 ///
-/// A column from before feature level 24 gives UTF-8, because tables may hold such bytes and their hashes. So does every text
+/// A column from before feature level 29 gives UTF-8, because tables may hold such bytes and their hashes. So does every text
 /// in a cluster that had such columns at its upgrade (`sql.former_latin1`). Elsewhere they come from dumps, and meet newer texts.
 struct Latin1Bytes: AnalyzerPart {
   /// How often the analyzer has taken the bytes of older columns, and of other texts in latin1.
@@ -109,7 +109,7 @@ extension Expression {
 extension Image {
   /// Whether newer texts in latin1 have one byte for each character: see `Latin1Bytes`.
   package var hasLatin1Bytes: Bool {
-    featureLevel >= FeatureLevel.revisedColumns && settings["sql.former_latin1"] == nil
+    featureLevel >= FeatureLevel.mysqlTables && settings["sql.former_latin1"] == nil
   }
 }
 

@@ -54,7 +54,7 @@ struct Literals: AnalyzerPart {
     givesWay(text) && order.isFolded ? typing.retyped(text, text.type.with(collation: order)) : .collate(text, order)
   }
 
-  /// Before `FeatureLevel.castCollations`, a cast to a text leaves `collation_connection` to a literal or a number.
+  /// Before `FeatureLevel.mysqlFunctions`, a cast to a text leaves `collation_connection` to a literal or a number.
   func target(_ type: MySQLType, ofCasting value: TypedExpression) -> MySQLType {
     guard !mixed.isRevised, type.collation == .standard, collation == connection, isCoercible(value) else {
       return type

@@ -9,7 +9,7 @@ struct MatchRanks: AnalyzerPart {
   /// From this size on, a table's rows are not counted for each search. InnoDB always uses an estimate.
   private static let estimatedRows = 10_000
 
-  private var applies: Bool { analyzer.hasMatch && planner.image.featureLevel >= FeatureLevel.mysqlExpressions }
+  private var applies: Bool { analyzer.hasMatch && planner.image.featureLevel >= FeatureLevel.mysqlFunctions }
 
   /// A call of MATCH. In WHERE and ON, `condition` decides later whether it needs its rank.
   func call(_ arguments: [TypedExpression]) throws(SQLError) -> TypedExpression {

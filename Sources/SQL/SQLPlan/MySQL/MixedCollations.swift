@@ -8,7 +8,7 @@ struct MixedCollations: AnalyzerPart {
   private var literals: Literals { analyzer.literals }
 
   /// Whether casts, variables and JSON_UNQUOTE have their own collations. False in older views and stored expressions.
-  var isRevised: Bool { analyzer.viewCollation != 0 && analyzer.follows(level: FeatureLevel.castCollations) }
+  var isRevised: Bool { analyzer.viewCollation != 0 && analyzer.follows(StoredGeneration.mysqlCalendar) }
 
   /// Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
   func collation(_ values: [TypedExpression], isCompared: Bool) throws(SQLError) -> TextCollation? {

@@ -176,7 +176,7 @@ struct MySQLAggregates: AnalyzerPart {
 
   /// A text that is the same for equal lists of values. Without the quotes, 1 and 23 would equal 12 and 3.
   private func distinctKey(_ values: [TypedExpression]) throws(SQLError) -> TypedExpression {
-    let hasKeys = planner.image.featureLevel >= FeatureLevel.mysqlQueries
+    let hasKeys = planner.image.featureLevel >= FeatureLevel.mysqlFunctions
     let parts = try values.map { value throws(SQLError) in
       var key = try value.kind == .bytes || typing.isBit(value) ? typing.mysqlFunction("hex", [value]) : value
       if hasKeys, value.kind == .text, let collation = value.type.equalityCollation {

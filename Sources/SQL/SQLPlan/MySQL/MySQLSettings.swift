@@ -29,8 +29,8 @@ package struct MySQLSettings: Sendable, Hashable {
 }
 
 extension Analyzer {
-  /// Whether the rules of a feature level apply. They do not in an older stored expression, whose results must not change.
-  func follows(level: UInt32) -> Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= level }
+  /// Whether the rules of a `StoredGeneration` apply. They do not in an older stored expression, whose results must not change.
+  func follows(_ generation: UInt32) -> Bool { min(expressionLevel ?? .max, planner.image.featureLevel) >= generation }
 
   /// A table's expression under the session's `MySQLSettings.forTables`; nil if these are the defaults.
   func followingSession(_ analyze: () throws(SQLError) -> TypedExpression?) throws(SQLError) -> TypedExpression? {

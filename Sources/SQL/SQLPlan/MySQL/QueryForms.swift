@@ -39,7 +39,7 @@ struct QueryForms: AnalyzerPart {
 
   /// USER() and the like in a view or a default; nil for other functions. Elsewhere, the parser has put in their values.
   private func sessionValue(_ name: String) throws(SQLError) -> TypedExpression? {
-    guard analyzer.viewCollation != 0, analyzer.follows(level: FeatureLevel.mysqlViews) else { return nil }
+    guard analyzer.viewCollation != 0, analyzer.follows(StoredGeneration.mysqlViews) else { return nil }
     let parts: [TypedExpression]
     switch name {
     case "connection_id": return try typing.builtIn("pg_backend_pid")

@@ -5,11 +5,11 @@ import SQLTree
 import SQLTypes
 
 extension Analyzer {
-  /// False in a stored expression from before that level, whose results must not change.
-  var hasRareCalls: Bool { follows(level: FeatureLevel.rareFunctions) }
+  /// False in a stored expression of an older generation, whose results must not change.
+  var hasRareCalls: Bool { follows(StoredGeneration.mysqlDates) }
 }
 
-/// MySQL's calls that begin at `FeatureLevel.rareFunctions`. Most end in one of `RareMySQLFunctions`.
+/// MySQL's calls that begin at `FeatureLevel.mysqlFunctions`. Most end in one of `RareMySQLFunctions`.
 struct RareCalls: AnalyzerPart {
   let analyzer: Analyzer
 

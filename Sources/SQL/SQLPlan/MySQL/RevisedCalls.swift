@@ -4,8 +4,8 @@ import SQLTree
 import SQLTypes
 
 extension Analyzer {
-  /// False in a stored expression from before that level, whose results must not change.
-  var hasRevisedCalls: Bool { follows(level: FeatureLevel.mysqlFunctions) }
+  /// False in a stored expression of an older generation, whose results must not change.
+  var hasRevisedCalls: Bool { follows(StoredGeneration.mysqlFunctions) }
 }
 
 /// MySQL's calls and casts that begin at `FeatureLevel.mysqlFunctions` and are more than a `MySQLFunction`.

@@ -7,7 +7,7 @@ import SQLTypes
 // A double is the other way round: it has all its digits, and is rounded for results, strings and comparisons.
 extension TypeResolver {
   /// Whether all nodes have `_quotient`, `_divisor`, `_fixed`, `_nullif`, `_round_double` and `_numeric_text`.
-  var hasExactFunctions: Bool { planner.image.featureLevel >= FeatureLevel.exactColumns }
+  var hasExactFunctions: Bool { planner.image.featureLevel >= FeatureLevel.mysqlTables }
 
   var variableDigits: VariableDigits { VariableDigits(analyzer: analyzer) }
 

@@ -310,7 +310,7 @@ extension TypeResolver {
       return text.type.folding ?? order != order ? .collate(text, order) : retyped(text, .text.with(collation: order))
     case .varchar, .binary, .json, .uuid:
       guard type.length ?? 0 <= 65_535 || analyzer.hasRareCalls else {
-        throw SQLError(mysql: 1074, "A length above 65535 needs feature level \(FeatureLevel.rareFunctions)")
+        throw SQLError(mysql: 1074, "A length above 65535 needs feature level \(FeatureLevel.mysqlFunctions)")
       }
       type.hasUUIDOrder = type.name == .uuid && analyzer.hasMySQLOrders
       let string = try value.kind.isNumber ? converted(value, to: type.name == .binary ? .bytea : .text) : value

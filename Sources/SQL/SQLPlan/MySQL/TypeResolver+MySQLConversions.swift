@@ -84,8 +84,8 @@ extension TypeResolver {
   func refusingInvalidDates(_ value: TypedExpression, for target: SQLType) throws(SQLError) -> TypedExpression {
     guard mysql?.contains(.allowInvalidDates) == true, [.date, .timestamp].contains(target.base), !value.kind.isTemporal
     else { return value }
-    guard value.literal != nil || planner.image.featureLevel >= FeatureLevel.mysqlExpressions else {
-      throw SQLError(.featureNotSupported, "ALLOW_INVALID_DATES needs feature level \(FeatureLevel.mysqlExpressions)")
+    guard value.literal != nil || planner.image.featureLevel >= FeatureLevel.mysqlFunctions else {
+      throw SQLError(.featureNotSupported, "ALLOW_INVALID_DATES needs feature level \(FeatureLevel.mysqlFunctions)")
     }
     return try apply("_existing_date", [value] + value.type.literals, value.type)
   }
@@ -95,7 +95,7 @@ extension TypeResolver {
     if name.hasPrefix("json_"), !name.hasSuffix(MySQLFunction.revisedSuffix) {
       if analyzer.hasRevisedCalls { return try apply(name + MySQLFunction.revisedSuffix, arguments, type) }
       // A `json` column could not hold `\u0000` when older expressions were stored.
-      if planner.image.featureLevel >= FeatureLevel.mysqlExpressions,
+      if planner.image.featureLevel >= FeatureLevel.mysqlFunctions,
         !analyzer.isInOlderExpression || arguments.first?.unwrapped.type == .json
       {
         return try apply("_" + name, arguments, type)

@@ -36,8 +36,8 @@ package struct Planner: Sendable {
   var trackedTables: Set<ObjectID> = []
   /// UPDATE and DELETE find their rows with a query, which can read a snapshot.
   var searchesBeforeWriting = false
-  /// Translates expressions with the functions of this earlier feature level.
-  var formerFunctionLevel: UInt32?
+  /// Translates expressions with these older functions.
+  var formerGeneration: FunctionGeneration?
   /// The names of the writes in WITH that have no RETURNING.
   var writesWithoutRows: Set<ExactText> = []
   package init(

@@ -7,8 +7,8 @@ extension Image {
   /// Whether tables may hold oids as older versions stored them: with a sign, or as a name within a composite value.
   var hasFormerOIDs: Bool { featureLevel < FeatureLevel.revisedFunctions || settings["sql.former_oids"] != nil }
 
-  /// Whether new arrays of `regclass` and similar types store oids. Checks from before feature level 22 may compare their bytes.
-  package var hasOIDsInArrays: Bool { featureLevel >= FeatureLevel.exactValues && !hasFormerOIDs }
+  /// Whether new arrays of `regclass` and similar types store oids. Checks from before feature level 29 may compare their bytes.
+  package var hasOIDsInArrays: Bool { !hasFormerOIDs }
 
   /// Whether stored values of the type may hold the same object in several forms: under its names, or as an oid.
   package func mixesNamesAndOIDs(_ type: SQLType) -> Bool {
@@ -28,13 +28,13 @@ extension Image {
     index.isUnique && keyTypes(of: index).contains { mixesNamesAndOIDs($0) || $0.hasSpellings && !isFormerKey(index) }
   }
 
-  /// Whether the index is older than `FeatureLevel.keysByValue`, so that its rows may already have equal values.
+  /// Whether the index is older than `FeatureLevel.exactValues`, so that its rows may already have equal values.
   package func isFormerKey(_ index: IndexDefinition) -> Bool { isFormer(index.id, listedIn: "sql.former_keys") }
 
-  /// Whether the object is older than `FeatureLevel.keysByValue`.
+  /// Whether the object is older than `FeatureLevel.exactValues`.
   func isFormer(_ id: ObjectID, listedIn setting: String) -> Bool {
     let former = settings[setting]?.split(separator: ",") ?? []
-    return featureLevel < FeatureLevel.keysByValue || former.contains { UInt32($0) == id.rawValue }
+    return featureLevel < FeatureLevel.exactValues || former.contains { UInt32($0) == id.rawValue }
   }
 
   /// The index that has all keys equal to those of this one. Two spellings of a partition key may lead to different partitions.

@@ -98,7 +98,7 @@ extension ExpressionAnalyzer {
       isBuiltIn(call.name) && !isProcedure
       ? typing.candidates(catalog.functions(named: call.name.last ?? ""), count: given.count) : []
     // Users may have defined these themselves while Kunlog lacked them.
-    if builtIn.contains(where: { $0.signature.featureLevel >= FeatureLevel.fuzzyMatching }),
+    if builtIn.contains(where: { $0.signature.featureLevel >= FeatureLevel.revisedFunctions }),
       case .one = typing.choose(matches.map(\.candidate), types)
     {
       builtIn = []
@@ -332,9 +332,9 @@ extension ExpressionAnalyzer {
       planner.image.grants[function.id]?.contains(where: { $0.grantee == nil }) == true,
       let parsed = try? planner.parse(body), parsed.count == 1, let expression = parsed[0].statement.onlyExpression
     else { return nil }
-    let (before, outerLevel) = (analyzer.dependencies.access, analyzer.formerFunctionLevel)
-    analyzer.formerFunctionLevel = outerLevel ?? planner.image.formerFunctionLevel(of: function)
-    defer { analyzer.formerFunctionLevel = outerLevel }
+    let (before, outerGeneration) = (analyzer.dependencies.access, analyzer.formerGeneration)
+    analyzer.formerGeneration = outerGeneration ?? planner.image.formerGeneration(of: function)
+    defer { analyzer.formerGeneration = outerGeneration }
     let collations = InlinedCollations(analyzer: analyzer, call: call)
     guard
       let value = try? with(

@@ -10,7 +10,7 @@ struct InlinedCollations: AnalyzerPart {
   static let boundary = "own collation"
 
   /// Older functions keep their results, which indexes and generated columns may store.
-  private var applies: Bool { call.function.level >= FeatureLevel.inlinedCollations && mysql == nil }
+  private var applies: Bool { call.function.level >= StoredGeneration.inlinedCollations && mysql == nil }
 
   /// CREATE FUNCTION has fixed the collations in a body with RETURN or BEGIN ATOMIC. Other bodies follow the call.
   func arguments() throws(SQLError) -> [TypedExpression] {
@@ -45,9 +45,9 @@ extension TypedExpression {
 }
 
 extension FunctionDefinition {
-  /// The feature level at which it was created or replaced; 0 below `FeatureLevel.inlinedCollations`.
+  /// Its `StoredGeneration`, usually the feature level at which it was created or replaced; 0 below level 29.
   package var level: UInt32 {
     get { traits["level"].flatMap { UInt32($0) } ?? 0 }
-    set { traits["level"] = newValue >= FeatureLevel.inlinedCollations ? String(newValue) : nil }
+    set { traits["level"] = newValue >= StoredGeneration.inlinedCollations ? String(newValue) : nil }
   }
 }

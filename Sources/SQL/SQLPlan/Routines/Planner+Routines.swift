@@ -135,7 +135,7 @@ extension Planner {
     let types = try reference.types?.map { (type) throws(SQLError) in try routineType(type) }
     func fits(_ arguments: [FunctionDefinition.Argument], _ level: UInt32) -> Bool {
       types?.elementsEqual(arguments) {
-        ($0.oid == $1.type.oid || level < FeatureLevel.transactionIDs && $0.withoutXid8.oid == $1.type.oid)
+        ($0.oid == $1.type.oid || level < StoredGeneration.transactionIDs && $0.withoutXid8.oid == $1.type.oid)
           && $0.rowRelation == $1.type.rowRelation
       } ?? true
     }

@@ -17,8 +17,8 @@ package struct RoutineVariables: Sendable, Hashable {
   var joinsRuleRows: Bool { ruleOwner != nil && names.isEmpty && !types.isEmpty }
   /// Whether the statement is part of a `StoredBody`.
   package var isBound = false
-  /// See `Image.formerFunctionLevel(of:)`.
-  package var formerFunctionLevel: UInt32?
+  /// See `Image.formerGeneration(of:)`.
+  package var formerGeneration: FunctionGeneration?
   /// nil: date and time literals follow the session's present settings.
   package var literalSettings: LiteralSettings?
   /// The variables' collations by slot, and the one that the others take from the call's arguments.
@@ -46,7 +46,7 @@ package struct RoutineVariables: Sendable, Hashable {
     )
       && left.declaredTypes == right.declaredTypes && left.rowTable == right.rowTable
       && left.fieldTypes == right.fieldTypes
-      && left.formerFunctionLevel == right.formerFunctionLevel && left.collation == right.collation
+      && left.formerGeneration == right.formerGeneration && left.collation == right.collation
       && left.literalSettings == right.literalSettings && left.declaredCollations == right.declaredCollations
       && left.callCollation == right.callCollation
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) && $0.collation == $1.collation }

@@ -41,7 +41,7 @@ struct TableIndexes {
         compoundKey = index.parts.map { $0.column - 1 }
       }
       if index.parts.contains(where: { table.type(of: $0).hasSpellings }) {
-        findsSpellings = image.featureLevel >= FeatureLevel.keysByValue
+        findsSpellings = image.featureLevel >= FeatureLevel.exactValues
       }
       if let condition = index.options.condition, !conditions.contains(condition.storageExpression) {
         conditions.append(condition.storageExpression)

@@ -3,7 +3,7 @@ import CZlib
 import MySQLValues
 import SQLTypes
 
-/// MySQL's functions of encryption and compression, from feature level 25 on.
+/// MySQL's functions of encryption and compression, from feature level 29 on.
 enum MySQLEncodingFunctions {
   /// MariaDB's default `max_allowed_packet`.
   private static let maximumUncompressedBytes = 16 << 20

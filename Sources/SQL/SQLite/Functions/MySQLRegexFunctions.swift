@@ -6,7 +6,7 @@ import SQLTypes
 /// The arguments are the operation, whether letter case is ignored, the text, the pattern, a replacement, and `RegexFlags`.
 enum MySQLRegexFunctions {
   static let all = [
-    // Expressions that were stored at feature level 24 call this one.
+    // Stored expressions of generation 24 call this one: see `StoredGeneration`.
     ScalarFunction("mysql_regexp", -1, byAutomaton),
     ScalarFunction("mysql_pcre", 6) { a, context throws(SQLError) in
       do throws(SQLError) { return try byPCRE(a, context) } catch {

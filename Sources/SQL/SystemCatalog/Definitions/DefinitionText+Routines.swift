@@ -45,7 +45,7 @@ extension DefinitionText {
     }
     let statements =
       rule.arguments.count > 1 ? "(\(rule.arguments.joined(separator: "; ")))" : rule.arguments.first ?? "NOTHING"
-    let isMarked = image.featureLevel >= FeatureLevel.markedRules && image.isFormerRule(attachment.id, rule)
+    let isMarked = image.featureLevel >= FeatureLevel.moreDefinitions && image.isFormerRule(attachment.id, rule)
     let mark = isMarked ? Trigger.formerRuleMark + " " : ""
     return
       "CREATE RULE \(Quoting.name(attachment.name)) AS\n    ON \(rule.kind.events[0]) TO \(Quoting.name(schema)).\(Quoting.name(table))"

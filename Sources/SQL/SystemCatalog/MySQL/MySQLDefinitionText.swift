@@ -85,7 +85,9 @@ package struct MySQLDefinitionText: CatalogPart {
       column.type.folding == order.former
     {
       words.append(MySQLDefinition.Column.OlderOrder.unrevised.mark)
-    } else if seen.declared(index)?.name == .timestamp, !type.isLimited, image.featureLevel >= FeatureLevel.mysqlDates {
+    } else if seen.declared(index)?.name == .timestamp, !type.isLimited,
+      image.featureLevel >= FeatureLevel.mysqlFunctions
+    {
       words.append(MySQLDefinition.Column.OlderOrder.unrevised.mark)
     }
     return words.filter { !$0.isEmpty }.joined(separator: " ")

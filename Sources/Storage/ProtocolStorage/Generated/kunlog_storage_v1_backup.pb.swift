@@ -35,7 +35,7 @@ package nonisolated struct Kunlog_Storage_V1_MetadataPart: Sendable {
 
   package var records: [Kunlog_Storage_V1_LogEntries.Entry] = []
 
-  /// A serialized `kunlog.metadata.v1.OutcomeSummary`. Since feature level 20.
+  /// A serialized `kunlog.metadata.v1.OutcomeSummary`. Since feature level 29.
   package var summary: Data = Data()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()

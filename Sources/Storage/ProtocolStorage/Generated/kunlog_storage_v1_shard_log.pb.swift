@@ -92,7 +92,7 @@ package nonisolated struct Kunlog_Storage_V1_ShardEntry: Sendable {
     set {kind = .arrival(newValue)}
   }
 
-  /// The log has no later commits of the epochs that have ended. Since feature level 18, as the next one.
+  /// The log has no later commits of the epochs that have ended. Since feature level 29, as the next one.
   package var roster: Kunlog_Storage_V1_EpochRoster {
     get {
       if case .roster(let v)? = kind {return v}
@@ -147,7 +147,7 @@ package nonisolated struct Kunlog_Storage_V1_ShardEntry: Sendable {
     case finish(Kunlog_Storage_V1_FinishEntry)
     case fence(Kunlog_Storage_V1_FenceEntry)
     case arrival(Kunlog_Storage_V1_ArrivalEntry)
-    /// The log has no later commits of the epochs that have ended. Since feature level 18, as the next one.
+    /// The log has no later commits of the epochs that have ended. Since feature level 29, as the next one.
     case roster(Kunlog_Storage_V1_EpochRoster)
     /// The log has no later commit with this ticket.
     case cancellation(Kunlog_Storage_V1_CommitOutcome)
@@ -370,7 +370,7 @@ package nonisolated struct Kunlog_Storage_V1_BeginArrival: Sendable {
   package var logFrom: UInt64 = 0
 
   /// Of a split or merge: the tablets to create, of which the entries name the first. Rows and changes then come as shares:
-  /// each is a tablet's id (8 bytes), a length (4 bytes; both little-endian) and a changeset. Since feature level 13.
+  /// each is a tablet's id (8 bytes), a length (4 bytes; both little-endian) and a changeset. Since feature level 17.
   package var pieceIds: [UInt64] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -724,7 +724,7 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
     set {kind = .dropConflicts(newValue)}
   }
 
-  /// A copy with the tablet's present definition takes its place. Since feature level 12.
+  /// A copy with the tablet's present definition takes its place. Since feature level 17.
   package var compact: Bool {
     get {
       if case .compact(let v)? = kind {return v}
@@ -749,7 +749,7 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
     case endShadow(Bool)
     /// Drops this many of the conflicts for which the tablet is set aside.
     case dropConflicts(UInt64)
-    /// A copy with the tablet's present definition takes its place. Since feature level 12.
+    /// A copy with the tablet's present definition takes its place. Since feature level 17.
     case compact(Bool)
 
   }
@@ -902,7 +902,7 @@ package nonisolated struct Kunlog_Storage_V1_LoggedColumn: Sendable {
   /// Whether its texts are compared without letter case, accents and trailing blanks.
   package var isFolded: Bool = false
 
-  /// With is_folded: the oid of the collation, unless it is utf8mb4_general_ci. Since feature level 15.
+  /// With is_folded: the oid of the collation, unless it is utf8mb4_general_ci. Since feature level 17.
   package var collationOid: UInt32 = 0
 
   /// See Column in kunlog/metadata/v1/catalog.proto.

@@ -487,7 +487,7 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   /// Clears the value of `advisoryLock`. Subsequent reads from it will return its default value.
   package mutating func clearAdvisoryLock() {_uniqueStorage()._advisoryLock = nil}
 
-  /// Locks the values of its parameters in the first tablet, and runs nothing. Since feature level 13.
+  /// Locks the values of its parameters in the first tablet, and runs nothing. Since feature level 17.
   package var locksValues: Bool {
     get {_storage._locksValues}
     set {_uniqueStorage()._locksValues = newValue}
@@ -553,7 +553,7 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   }
 
   /// The columns of the written tablet, from 0, that global indexes copy. A write that changes one, or inserts or deletes a
-  /// row, fails unless it has `reports_changes`. Since feature level 20, as the next two.
+  /// row, fails unless it has `reports_changes`. Since feature level 29, as the next two.
   package var indexedColumns: [UInt32] {
     get {_storage._indexedColumns}
     set {_uniqueStorage()._indexedColumns = newValue}
@@ -596,7 +596,7 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._skippedRows = newValue}
   }
 
-  /// A query of one tablet returns this list instead of running `sql`. Since feature level 27.
+  /// A query of one tablet returns this list instead of running `sql`. Since feature level 29.
   package var keyList: Kunlog_Storage_V1_KeyList {
     get {_storage._keyList}
     set {_uniqueStorage()._keyList = newValue}
@@ -609,7 +609,7 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
-/// The place of a fragment's changes in their transaction. Change streams use it since feature level 21.
+/// The place of a fragment's changes in their transaction. Change streams use it since feature level 29.
 package nonisolated struct Kunlog_Storage_V1_ChangeLabel: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -743,7 +743,7 @@ package nonisolated struct Kunlog_Storage_V1_ClockQuestion: Sendable {
   package mutating func clearCloses() {self._closes = nil}
 
   /// The request's `clock` is a proposed snapshot. The leader raises its clock to that, and not to its wall clock, so shards
-  /// without later commits all give the same answer. Since feature level 20.
+  /// without later commits all give the same answer. Since feature level 29.
   package var proposes: Bool = false
 
   /// The request's `clock` is a snapshot that has been taken. The leader raises its clock, and does nothing else.
@@ -1060,7 +1060,7 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable 
 
   /// A serialized `ExecuteRequest` with one fragment, which the number stands for from now on; empty: as before.
   /// It may have up to 16 if the call's first answer has `takes_fragments`. Since feature level 17 one that commits
-  /// may have none, and since level 20 a `clock_question`.
+  /// may have none, and since level 29 a `clock_question`.
   package var definition: Data {
     get {_storage._definition}
     set {_uniqueStorage()._definition = newValue}
@@ -1110,7 +1110,7 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable 
   /// Clears the value of `clock`. Subsequent reads from it will return its default value.
   package mutating func clearClock() {_uniqueStorage()._clock = nil}
 
-  /// Unless it is empty. Since feature level 15.
+  /// Unless it is empty. Since feature level 17.
   package var savepoints: [UInt32] {
     get {_storage._savepoints}
     set {_uniqueStorage()._savepoints = newValue}
@@ -1142,7 +1142,7 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable 
   }
 
   /// If set, this is a call of that method instead: `definition` is its serialized request, and the answer's `all_values` its
-  /// serialized response. Since feature level 20.
+  /// serialized response. Since feature level 29.
   package var method: Kunlog_Storage_V1_SeriesMethod {
     get {_storage._method}
     set {_uniqueStorage()._method = newValue}
@@ -1213,7 +1213,7 @@ package nonisolated struct Kunlog_Storage_V1_SessionContext: Sendable {
   /// default_text_search_config and the three thresholds of pg_trgm, with blanks between them; empty: the defaults.
   package var searchSettings: String = String()
 
-  /// The epoch of the compute node's loop in which the session acts; 0: the cluster is below feature level 18.
+  /// The epoch of the compute node's loop in which the session acts; 0: the cluster is below feature level 29.
   package var epoch: UInt64 = 0
 
   /// The bits of SessionModes: quote_all_identifiers, xmloption, lc_monetary and the like.

@@ -2,7 +2,7 @@ import CZstd
 import EventLoop
 import Glibc
 
-/// The bytes of a `SnapshotFile` on disk: as they are, or since feature level 12 compressed:
+/// The bytes of a `SnapshotFile` on disk: as they are, or since feature level 17 compressed:
 ///
 ///     magic "KLSNAPZ1", number of bytes without compression (8)
 ///     per frame: its length (4), the length of its content (4), the content as a frame of Zstandard

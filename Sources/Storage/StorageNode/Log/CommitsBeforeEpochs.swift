@@ -1,7 +1,7 @@
 import Coordination
 import StorageEngine
 
-/// The last commits of compute nodes below feature level 18, which repeat a request by its name and acknowledge nothing. Part of
+/// The last commits of compute nodes below feature level 29, which repeat a request by its name and acknowledge nothing. Part of
 /// the replicated state. Commits with a ticket are in `CommitOutcomes` instead.
 package struct CommitsBeforeEpochs: Equatable, Sendable {
   package struct Transaction: Equatable, Sendable {

@@ -98,7 +98,7 @@ extension ExecuteCall {
     }
   }
 
-  /// Below feature level 18: answers a retry of a request that is already committed; false if it is none.
+  /// Below feature level 29: answers a retry of a request that is already committed; false if it is none.
   func answerFromMemory() -> Bool {
     guard epoch == 0, request.commit, !request.continues, let done = service.machine.state.recent[id] else {
       return false

@@ -162,7 +162,7 @@ final class OpenTransactions {
     }
   }
 
-  /// Rolls back the transactions of fenced loops. Those from before feature level 18 have no epoch.
+  /// Rolls back the transactions of fenced loops. Those from before feature level 29 have no epoch.
   func rollbackEnded(_ roster: EpochRoster) {
     droppedSequences = droppedSequences.filter { !roster.hasEnded($0.key) }
     for entry in entries.values where !entry.outlivesSilence && entry.epoch > 0 && roster.hasEnded(entry.epoch) {

@@ -2,7 +2,7 @@ import Coordination
 import EventLoop
 import ProtocolStorage
 
-// For compute nodes below feature level 18, which have neither epochs nor tickets.
+// For compute nodes below feature level 29, which have neither epochs nor tickets.
 extension StorageService {
   /// How long a new leader gives no advisory locks, except to sessions that had them. These notice the change within a
   /// second.

@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// The functions of IP addresses that begin at feature level 24.
+/// The functions of IP addresses that begin at feature level 29.
 enum AddressFunctions {
   static let all: [MySQLFunction] = [
     // In a short form such as `127.1`, the last number is the last byte.

@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// The functions of dates and times that begin at feature level 24.
+/// The functions of dates and times that begin at feature level 29.
 enum DateFunctions {
   static let all = conversions + fields + sums + makers + later
 
@@ -14,7 +14,7 @@ enum DateFunctions {
       guard !result.isNull || !rules.contains(.strict) else { throw incorrect(a) }
       return result
     },
-    // It begins at feature level 27.
+    // Stored expressions call it from generation 27 on.
     MySQLFunction("_date_order", "viii>h") { a in
       .integer(DateRules(rawValue: a.small(5)).order(a.value(0), as: a.type(3), a.context))
     },
@@ -214,7 +214,7 @@ enum DateFunctions {
     "internal": ("%Y%m%d", "%H%i%s", "%Y%m%d%H%i%s"),
   ]
 
-  /// These begin at feature level 25.
+  /// Stored expressions call these from generation 25 on.
   private static let later: [MySQLFunction] = [
     MySQLFunction.withRules("_last_day", "w>d") { a in
       guard let date = a.value(0).dateFields(a.context, a.dateRules.subtracting(.rounding)), date.month > 0,

@@ -15,7 +15,7 @@ extension MySQLFunction {
     MySQLFunction(names, signature) { a in a.moment(0).map { value($0, a) } ?? .null }
   }
 
-  /// A function whose arguments are followed by `DateRules`, except in stored expressions from before feature level 25.
+  /// A function whose arguments are followed by `DateRules`, except in stored expressions of a generation below 25.
   static func withRules(_ names: String, _ signature: String, _ body: @escaping Body) -> MySQLFunction {
     var function = MySQLFunction(names, signature, body).readingRules
     function.takesDateRules = true

@@ -21,7 +21,7 @@ extension MySQLFunction {
     }
 
   private static let arithmetic: [MySQLFunction] = [
-    // MySQL divides in groups of nine digits, and cuts off the rest. From feature level 24 on, `div_precision_increment` can follow.
+    // MySQL divides in groups of nine digits, and cuts off the rest. From feature level 29 on, `div_precision_increment` can follow.
     MySQLFunction("_quotient", "nn|i>n") { a throws(SQLError) in
       let (dividend, divisor) = (a.decimal(0), a.decimal(1))
       if dividend.isZero || divisor.isZero { return divisor.isZero ? .null : .text("0") }
@@ -59,7 +59,7 @@ extension MySQLFunction {
       if a.small(1) < 0 { return .float(factor.isFinite ? (value / factor).rounded(rule) * factor : 0) }
       return .float((value * factor).isFinite ? (value * factor).rounded(rule) / factor : value)
     },
-    // The quotient before feature level 21, which stored checks still call.
+    // The quotient before feature level 29, which stored checks still call.
     MySQLFunction("_divide", "nn>n") { a throws(SQLError) in
       // Even a large quotient has nine digits more behind the point.
       let dividend = a.decimal(0).rounded(toScale: a.decimal(0).scale + 9)

@@ -104,7 +104,7 @@ extension MySQLFunction {
     },
     // A text that is compared with a UUID; NULL if it is none.
     MySQLFunction("_text_uuid", "t>b") { a in MySQLValue.uuid(a.text(0)) ?? .null },
-    // The same for bytes, and for texts before feature level 24.
+    // The same for bytes, and for texts before feature level 29.
     MySQLFunction("_uuid", "t>b") { a in
       let bytes = a.bytes(0).count == 16 ? a.bytes(0) : try? ByteaText.parseUUID(a.text(0))
       return bytes.map { StoredValue.blob($0).convertingUUID(to: .mysqlUUID) } ?? .null

@@ -44,7 +44,7 @@ package struct MySQLFunction: Sendable {
   }
 
   package static let all = conversions + numbers + texts + dates + ranks + former + revised
-  /// The functions of feature level 24. Their names have a suffix, because some of them replace a `former` one.
+  /// The functions of feature level 29. Their names have a suffix, because some of them replace a `former` one.
   private static let revised = [
     DateFunctions.all, NumberFunctions.all, StringFunctions.all, AddressFunctions.all, DocumentFunctions.all,
   ].joined().map { function in
@@ -94,7 +94,7 @@ package struct MySQLFunction: Sendable {
     MySQLFunction("_convert", "tiiii>t") { a throws(SQLError) in
       try MySQLValue(a[0], a.type(1)).converted(to: a.type(3), a.context)
     },
-    // The last arguments are a `MissingDay` and, from feature level 25 on, the `DateRules`.
+    // The last arguments are a `MissingDay` and, from `StoredGeneration` 25 on, the `DateRules`.
     MySQLFunction("_compared", "tiiiii>m") { a throws(SQLError) in
       guard MySQLValue.Kind(a.type(3)).isTemporal else { return .null }
       return try DateRules(rawValue: a.small(6)).compared(

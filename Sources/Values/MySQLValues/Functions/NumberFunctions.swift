@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// The functions of numbers that begin at feature level 24.
+/// The functions of numbers that begin at feature level 29.
 enum NumberFunctions {
   static let all =
     conversions + notations
@@ -73,7 +73,7 @@ enum NumberFunctions {
 
   private static let notations: [MySQLFunction] = [
     MySQLFunction("conv", "tii>t") { a in converted(a.text(0), from: a.wrapped(1), to: a.wrapped(2)) },
-    // HEX of a decimal or double, from feature level 25 on. All bits are set if it is out of range.
+    // HEX of a decimal or double, from feature level 29 on. All bits are set if it is out of range.
     MySQLFunction("_hex_of_fraction", "n>t") { a in
       .text(String(a.double(0) <= -0x1p63 ? .max : a.bits(0), radix: 16, uppercase: true))
     },

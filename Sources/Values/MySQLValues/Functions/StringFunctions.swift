@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// The functions of texts and bytes that begin at feature level 24.
+/// The functions of texts and bytes that begin at feature level 29.
 enum StringFunctions {
   static let all =
     texts + digests
@@ -68,7 +68,7 @@ enum StringFunctions {
       }
       return StoredValue(scalars: kept)
     },
-    // A pattern of LIKE and its escape character, which stands for itself at the end. From feature level 25 on.
+    // A pattern of LIKE and its escape character, which stands for itself at the end. From feature level 29 on.
     MySQLFunction("_closed_pattern", "st>s") { a in
       let count = a.text(0).unicodeScalars.reversed().prefix { [$0] == a.scalars(1) }.count
       return count.isMultiple(of: 2) ? a[0] : .text(a.text(0) + a.text(1))

@@ -39,7 +39,7 @@ package struct DynamicValue {
     case .double: self.init(kind, littleEndian(value.double(context).bitPattern, width: 8))
     case .decimal: self.init(kind, try PackedDecimal.bytes(value.converted(to: .numeric, context).textValue ?? ""))
     case .string:
-      // A parameter, or a column from before feature level 21, may have characters that its character set lacks.
+      // A parameter, or a column from before feature level 29, may have characters that its character set lacks.
       let isNarrow = MySQLCollation.all.first { $0.number == collation }?.bytesPerCharacter == 3
       if value.type == .latin1Literal && MySQLLatin1.text(value.bytes(context)) != value.text()
         || isNarrow && value.value.textValue?.utf8.contains(where: { $0 >= 0xf0 }) == true

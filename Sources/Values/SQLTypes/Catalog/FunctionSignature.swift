@@ -89,7 +89,7 @@ package final class FunctionSignature: Sendable, Hashable {
   package let featureLevel: UInt32
 
   /// `FeatureLevel.textSearch`.
-  package static let textSearchLevel: UInt32 = 15
+  package static let textSearchLevel: UInt32 = 17
 
   package init(
     kind: FunctionKind, name: String, argumentTypes: [SQLType], isVariadic: Bool = false, resultType: SQLType,

@@ -1,7 +1,7 @@
 /// A user's object as an element of a stored array of `regclass` or a similar type.
 ///
 /// The oid identifies the object, whatever its name is now. Shards have no catalog, so their checks and conversions print the
-/// name that it had when it was stored. Built-in objects, and elements from before feature level 24, are only names.
+/// name that it had when it was stored. Built-in objects, and elements from before feature level 29, are only names.
 struct StoredObject {
   private static let separator: UInt8 = 0x1f
 

@@ -33,7 +33,7 @@ struct MySQLUUIDForm: TypeForm {
 }
 
 extension SQLType {
-  /// The type of MySQL's `uuid` columns since feature level 23. PostgreSQL releases no type with such an oid.
+  /// The type of MySQL's `uuid` columns since feature level 29. PostgreSQL releases no type with such an oid.
   package static let mysqlUUID = SQLType(oid: 9950)
   static let mysqlUUIDArray = SQLType(oid: 9951)
 

@@ -1,4 +1,4 @@
-/// `xid8`. It is stored like the bigint that stood for it before feature level 28, so it has only 63 bits.
+/// `xid8`. It is stored like the bigint that stood for it before feature level 29, so it has only 63 bits.
 struct TransactionIDForm: TypeForm {
   var storedType: SQLType { .int8 }
 

@@ -1,5 +1,5 @@
 extension SQLType {
-  /// MySQL's `bigint unsigned`: a `bigint` that also holds values from 2^63 on. Since feature level 15.
+  /// MySQL's `bigint unsigned`: a `bigint` that also holds values from 2^63 on. Since feature level 17.
   ///
   /// Those are blobs of 20 digits. SQLite orders blobs behind integers, so keys, indexes and comparisons with any integer
   /// need nothing of their own. For all else, the planner converts the value first.

@@ -172,7 +172,7 @@ struct RegexSimulator {
 }
 
 /// Runs a program with back references by trying one thread after the other, with a limit on steps.
-/// It serves MySQL's dialect, and the checks and indexes from before feature level 24.
+/// It serves MySQL's dialect, and the checks and indexes from before feature level 29.
 struct RegexBacktracker {
   private static let maximumSteps = 1_000_000
 

@@ -16,7 +16,7 @@ package enum SimilarPattern {
     }
   }
 
-  /// The conversion before feature level 22, which stored indexes and checks keep. It ignores escaped double quotes.
+  /// The conversion before feature level 29, which stored indexes and checks keep. It ignores escaped double quotes.
   package static func formerExpression(_ pattern: String, escape: String) throws(SQLError) -> String {
     let escape = try character(escape)
     return "^(?:" + convert(Array(pattern.unicodeScalars), escape).joined() + ")$"

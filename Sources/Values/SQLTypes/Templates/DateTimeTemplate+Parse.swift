@@ -1,4 +1,4 @@
-/// `datetime()` of JSON paths, and `to_date` and `to_timestamp` before feature level 24. `DateReader` replaces those two.
+/// `datetime()` of JSON paths, and `to_date` and `to_timestamp` before feature level 29. `DateReader` replaces those two.
 extension DateTimeTemplate {
   /// Parses a date according to the template.
   /// - Throws: 22007, 22008, 0A000.

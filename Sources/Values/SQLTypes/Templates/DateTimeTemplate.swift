@@ -45,7 +45,7 @@ package struct DateTimeTemplate: Sendable {
 
   /// Parses a template; anything but a pattern is literal text.
   ///
-  /// - Parameter isRevised: false for the rules before feature level 24, which ignore `TM` and letter case.
+  /// - Parameter isRevised: false for the rules before feature level 29, which ignore `TM` and letter case.
   package init(_ text: String, isRevised: Bool = false) {
     var nodes: [Node] = []
     var scanner = ByteScanner(text)

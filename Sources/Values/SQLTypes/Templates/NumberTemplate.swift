@@ -1,4 +1,4 @@
-/// The templates of `to_char` and `to_number` for numbers before feature level 24, which stored checks may still use.
+/// The templates of `to_char` and `to_number` for numbers before feature level 29, which stored checks may still use.
 /// `NumberPattern` replaces it.
 package struct NumberTemplate: Sendable {
   enum Element: Sendable, Equatable {

@@ -59,7 +59,7 @@ package struct TextCollation: Sendable, Hashable {
       ? TextCollation(oid: former.oid + Self.revisionOffset) : self
   }
 
-  /// The collation that stood for it before feature level 24. Texts that are equal there are equal here too.
+  /// The collation that stood for it before feature level 29. Texts that are equal there are equal here too.
   package var former: TextCollation {
     oid >= Self.latin1.oid ? TextCollation(oid: oid - Self.revisionOffset) : self
   }
@@ -69,7 +69,7 @@ package struct TextCollation: Sendable, Hashable {
   /// Whether different texts can be equal. `Image.available` has the feature levels.
   package var isFolded: Bool { former == .folded || former == .padded || weightsPlace != nil }
 
-  /// Whether it is folded, but letter case counts: MySQL's `_bin` and `_cs`. Before feature level 23, these compared bytes.
+  /// Whether it is folded, but letter case counts: MySQL's `_bin` and `_cs`. Before feature level 29, these compared bytes.
   package var isFoldedWithCase: Bool {
     former == .padded || weightsPlace.map { WeightedText.names[$0].hasSuffix("_cs") } == true
   }

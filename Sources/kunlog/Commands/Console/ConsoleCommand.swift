@@ -65,7 +65,7 @@ struct ConsoleCommand: AsyncParsableCommand {
     client.onOutdated = { end.yield($0) }
     for await reason in ends {
       guard let reason else { return }
-      throw CommandFailure(description: "This program is too old: \(reason)")
+      throw CommandFailure(description: "This program does not match the cluster: \(reason)")
     }
   }
 }

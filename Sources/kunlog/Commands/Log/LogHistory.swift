@@ -14,7 +14,7 @@ enum LogHistory {
   /// Prepares consecutive records for displays and exports.
   @LoopActor
   private final class Display {
-    private var drops = DropsBeforeLevel19()
+    private var drops = FormerDrops()
     private var knowsEarlierRecords = false
 
     /// Tells the operator once if the log holds a password in the record.

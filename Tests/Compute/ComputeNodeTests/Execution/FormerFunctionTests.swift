@@ -3,7 +3,7 @@ import Metadata
 import SQLTypes
 import Testing
 
-/// Indexes and routines from before feature level 24, when `lower` ignored collations.
+/// Indexes and routines from before feature level 29, when `lower` ignored collations.
 @Suite(.stopsClusters) @LoopActor struct FormerFunctionTests {
   private func append(_ command: Command, to cluster: SQLCluster) async throws {
     _ = try await cluster.metadata.append(AppendRequest(principal: "test", commands: [command]))

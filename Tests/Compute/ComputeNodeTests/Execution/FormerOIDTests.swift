@@ -3,7 +3,7 @@ import Metadata
 import SQLTypes
 import Testing
 
-/// A cluster that had oid columns before feature level 22. Parameters supply the values as older versions stored them.
+/// A cluster that had oid columns before feature level 29. Parameters supply the values as older versions stored them.
 @Suite(.stopsClusters) @LoopActor struct FormerOIDTests {
   private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()

@@ -4,7 +4,7 @@ import SQLTypes
 import Testing
 
 @Suite(.stopsClusters) @LoopActor struct FormerRuleTests {
-  @Test func `A rule from before feature level 23 runs for each row and reads its serial key, also after a dump`()
+  @Test func `A rule from before feature level 29 runs for each row and reads its serial key, also after a dump`()
     async throws
   {
     let cluster = try await SQLCluster()

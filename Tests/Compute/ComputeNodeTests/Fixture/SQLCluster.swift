@@ -42,7 +42,7 @@ final class SQLCluster {
   /// The command tags of the last text's statements that succeeded.
   private(set) var tags: [String] = []
 
-  /// - Parameter hasEpoch: false: the sessions commit and lock as below feature level 18.
+  /// - Parameter hasEpoch: false: the sessions commit and lock as below feature level 29.
   init(hasEpoch: Bool = true) async throws {
     cluster = try await TestCluster(shards: 2)
     // The sessions take the place of the cluster's compute node.

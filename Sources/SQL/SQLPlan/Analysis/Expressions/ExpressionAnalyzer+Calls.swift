@@ -287,7 +287,7 @@ extension ExpressionAnalyzer {
     {
       return value.type.with(collation: language).sqliteOrderCollation
     }
-    guard planner.image.featureLevel >= FeatureLevel.collatedAggregates, !value.type.isArray else { return nil }
+    guard planner.image.featureLevel >= FeatureLevel.revisedFunctions, !value.type.isArray else { return nil }
     let collation = typing.language(of: [value]) ?? value.type.collation ?? value.type.withoutDomain.collation
     return collation?.isByCodePoint == false ? SQLType.text.with(collation: collation).sqliteOrderCollation : nil
   }

@@ -217,7 +217,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     let signature =
       try LetterRules(analyzer: analyzer).revised(candidate.signature, for: [value, array]) ?? candidate.signature
     let collated = try typing.collated(
-      candidate.signature, typing.functionLevel < FeatureLevel.exactLocales ? [left] : [left, array], at: location)
+      candidate.signature, typing.hasNewestFunctions ? [left, array] : [left], at: location)
     return try StoredQuantifiers(analyzer: analyzer).test(collated ?? signature, isAll: isAll, left, array)
   }
 

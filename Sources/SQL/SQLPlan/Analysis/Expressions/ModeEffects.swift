@@ -22,7 +22,7 @@ struct ModeEffects: AnalyzerPart {
   func applied(to value: TypedExpression) throws(SQLError) -> TypedExpression {
     guard mysql == nil else { return value }
     if !analyzer.modes.isDisjoint(with: [.australianZones, .indianZones]), value.type.isTemporal {
-      try typing.requireLevel(FeatureLevel.exactLocales, for: "this value of timezone_abbreviations", at: -1)
+      try typing.requireLevel(FeatureLevel.revisedFunctions, for: "this value of timezone_abbreviations", at: -1)
     }
     if analyzer.modes.contains(.otherMoney), convertsMoney(value) {
       try analyzer.modes.refuse(.otherMoney, "converting money")
@@ -30,7 +30,7 @@ struct ModeEffects: AnalyzerPart {
     guard case .call(let call) = value else { return value }
     // What tablets store must not depend on a session.
     guard analyzer.modes.contains(.quotesAllIdentifiers), call.signature.implementation == .sqlite("pg_quote_ident"),
-      analyzer.formerFunctionLevel == nil,
+      analyzer.formerGeneration == nil,
       ![.indexExpression, .indexPredicate, .generation, .check].contains(analyzer.clause)
     else { return value }
     let signature = FunctionSignature(

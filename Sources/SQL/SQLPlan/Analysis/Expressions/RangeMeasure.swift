@@ -44,11 +44,11 @@ struct RangeMeasure: AnalyzerPart {
     case SQLType.time.oid: return (value, try offsets(Self.microseconds(for: type), as: .interval))
     case SQLType.date.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid: return try moments(type)
     case SQLType.interval.oid:
-      try requireLevel(FeatureLevel.rangeFrames, for: "RANGE with an offset over intervals", at: place)
+      try requireLevel(FeatureLevel.revisedFunctions, for: "RANGE with an offset over intervals", at: place)
       let sql = "pg_range_interval($1)"
       return (try number(sql, value, as: .interval), try offsets(sql, as: .interval))
     case SQLType.timetz.oid:
-      try requireLevel(FeatureLevel.rangeFrames, for: "RANGE with an offset over times with time zones", at: place)
+      try requireLevel(FeatureLevel.revisedFunctions, for: "RANGE with an offset over times with time zones", at: place)
       return (
         try number("pg_range_timetz($1)", value, as: .timetz), try offsets("pg_range_timetz_offset($1)", as: .interval)
       )
@@ -82,7 +82,7 @@ struct RangeMeasure: AnalyzerPart {
         return (try number("$1", local, as: .timestamp), measured)
       }
       if let start = months(intervals.start), let end = months(intervals.end) {
-        try requireLevel(FeatureLevel.rangeFrames, for: "RANGE with an offset of months", at: place)
+        try requireLevel(FeatureLevel.revisedFunctions, for: "RANGE with an offset of months", at: place)
         return (
           try number("pg_range_calendar($1, \(type.oid), \(start), \(end))", local, as: .timestamp),
           try offsets("pg_range_calendar_offset($1)", as: .interval)

@@ -11,7 +11,7 @@ struct StoredQuantifiers: AnalyzerPart {
   {
     let plain = TypedExpression.quantified(signature, isAll: isAll, value, array: array)
     guard [.check, .indexExpression, .indexPredicate, .generation].contains(analyzer.clause), !analyzer.isForDisplay,
-      value.type.category == .string, typing.functionLevel >= FeatureLevel.exactLocales,
+      value.type.category == .string, typing.hasNewestFunctions,
       LetterRules(analyzer: analyzer).isAvailable
     else { return plain }
     let collation = try typing.collations(of: [value, array]).first

@@ -14,16 +14,14 @@ struct ExtensionLetters: AnalyzerPart {
     return FunctionSignature(
       kind: signature.kind, name: signature.name, argumentTypes: signature.argumentTypes.map(\.withASCIILetters),
       resultType: signature.resultType.withASCIILetters, isStrict: signature.isStrict, volatility: signature.volatility,
-      implementation: implementation, parts: signature.parts, featureLevel: FeatureLevel.exactLocales)
+      implementation: implementation, parts: signature.parts, featureLevel: FeatureLevel.revisedFunctions)
   }
 
   private var databaseID: ObjectID? { planner.image.database(named: planner.session.database)?.id }
   var areASCII: Bool { planner.image.hasASCIIExtensions(databaseID) }
-  /// It does not depend on `functionLevel`, which a stored value of a routine cannot tell.
+  /// It does not depend on `hasNewestFunctions`, which a stored value of a routine cannot tell.
   var routinesTakeCollations: Bool { mysql == nil && planner.image.hasRevisedExtensions(databaseID) }
-  var areRevised: Bool {
-    typing.functionLevel >= FeatureLevel.exactLocales && planner.image.hasRevisedExtensions(databaseID)
-  }
+  var areRevised: Bool { typing.hasNewestFunctions && planner.image.hasRevisedExtensions(databaseID) }
 
   // MARK: Functions that ignore the case of `citext`
 
@@ -87,9 +85,10 @@ struct ExtensionLetters: AnalyzerPart {
 }
 
 extension Image {
-  /// false if the database's keys or indexes may depend on how `citext`, `pg_trgm` and routines treated letters before feature level 25.
+  /// false if the database's keys or indexes may depend on how `citext`, `pg_trgm` and routines treated letters before feature level 29.
   func hasRevisedExtensions(_ databaseID: ObjectID?) -> Bool {
-    featureLevel >= FeatureLevel.exactLocales && databaseID.map { isFormer($0, listedIn: "sql.former_letters") } != true
+    featureLevel >= FeatureLevel.revisedFunctions
+      && databaseID.map { isFormer($0, listedIn: "sql.former_letters") } != true
   }
 
   /// Whether `citext` and `pg_trgm` know only ASCII letters in the database.

@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 
 /// Chooses the implementations of functions on letters: their case, accents, regular expressions and text search. Most depend
-/// on the collation. The catalog's tables name those from before feature level 24, which ignore it.
+/// on the collation. The catalog's tables name those from before feature level 29, which ignore it.
 struct LetterRules: AnalyzerPart {
   private enum Alphabet: Equatable {
     /// The C locale: only ASCII characters are letters.
@@ -41,7 +41,7 @@ struct LetterRules: AnalyzerPart {
     } else if !isAvailable, ["upper", "lower"].contains(call.signature.name), call.type == .text,
       properties.characterClasses != nil
     {
-      // Before feature level 24, only these two followed the database's locale, whatever the operand's collation.
+      // Before feature level 29, only these two followed the database's locale, whatever the operand's collation.
       call.signature = call.signature.with(.sqlite(call.signature.name))
     }
     return call
@@ -85,7 +85,7 @@ struct LetterRules: AnalyzerPart {
 
   /// A database that stores former results keeps the former functions everywhere, so that both sides of a comparison agree.
   var isAvailable: Bool {
-    mysql == nil && typing.functionLevel >= FeatureLevel.exactValues
+    mysql == nil && typing.hasNewestFunctions
       && databaseID.map { planner.image.isFormer($0, listedIn: "sql.former_text_functions") } != true
   }
   private var databaseID: ObjectID? { planner.image.database(named: planner.session.database)?.id }
@@ -158,7 +158,7 @@ struct LetterRules: AnalyzerPart {
     let image = planner.image
     return image.settings["sql.former_routines"] != nil
       && image.functions.values.contains {
-        image.formerFunctionLevel(of: $0) != nil && $0.body.lowercased().contains("unaccent")
+        image.formerGeneration(of: $0) != nil && $0.body.lowercased().contains("unaccent")
       }
   }
 }

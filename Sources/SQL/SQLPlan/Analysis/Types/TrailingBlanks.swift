@@ -20,7 +20,7 @@ struct TrailingBlanks: AnalyzerPart {
 
   /// The type for new values: a `bpchar` without a length keeps their blanks.
   func keeping(_ type: SQLType) -> SQLType {
-    type.isPadded && type.modifier == -1 && mysql == nil && typing.functionLevel >= FeatureLevel.exactValues
+    type.isPadded && type.modifier == -1 && mysql == nil && typing.hasNewestFunctions
       ? type.with(modifier: SQLType.blanksModifier) : type
   }
 
@@ -146,7 +146,7 @@ struct TrailingBlanks: AnalyzerPart {
 }
 
 extension TypeName {
-  /// The `bpchar` from before feature level 24.
+  /// The `bpchar` from before feature level 29.
   package static let trimmedCharacters = "bpchar without blanks"
 }
 

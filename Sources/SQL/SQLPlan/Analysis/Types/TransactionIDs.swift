@@ -13,7 +13,7 @@ struct TransactionIDs: AnalyzerPart {
 
   /// The type, or the one that stands for it below its feature level.
   func available(_ type: SQLType) -> SQLType {
-    typing.functionLevel < FeatureLevel.transactionIDs ? type.withoutXid8 : type
+    typing.hasNewestFunctions ? type : type.withoutXid8
   }
 
   /// The types from which to choose a common one. Beside an integer, `xid8` is the bigint that it used to be.
@@ -150,7 +150,7 @@ struct TransactionIDs: AnalyzerPart {
 }
 
 extension SQLType {
-  /// The type that its name meant before `FeatureLevel.transactionIDs`.
+  /// The type that its name meant before `FeatureLevel.revisedFunctions`.
   package var withoutXid8: SQLType { self == .xid8 ? .int8 : elementType == .xid8 ? .int8Array : self }
 }
 
@@ -161,9 +161,9 @@ extension FunctionDefinition {
     older.result = result?.withoutXid8
     for place in arguments.indices { older.arguments[place].type = arguments[place].type.withoutXid8 }
     guard older != self, let known = image.functionNames[older.key].flatMap({ image.functions[$0] }),
-      known.level < FeatureLevel.transactionIDs
+      known.level < StoredGeneration.transactionIDs
     else { return self }
-    older.level = min(level, FeatureLevel.transactionIDs - 1)
+    older.level = min(level, StoredGeneration.transactionIDs - 1)
     return older
   }
 }

@@ -55,7 +55,7 @@ extension TypeResolver {
   }
 
   /// Whether arrays, composite values and `citext` sort by the languages of their texts.
-  var ordersParts: Bool { mysql == nil && functionLevel >= FeatureLevel.exactValues }
+  var ordersParts: Bool { mysql == nil && hasNewestFunctions }
 
   /// The database's collation, if the operands have no other, and a language then orders them or their parts.
   func language(of operands: [TypedExpression]) -> TextCollation? {
@@ -64,10 +64,7 @@ extension TypeResolver {
         return nil
       }
       let language = planner.session.language(in: planner.image) ?? .standard
-      let parts =
-        functionLevel >= FeatureLevel.exactLocales
-        ? type.orderCollations(default: language) : type.textCollations(default: language)
-      return parts.contains { $0.locale != nil } ? language : nil
+      return type.orderCollations(default: language).contains { $0.locale != nil } ? language : nil
     }
     let texts = [SQLType.text, .varchar, .bpchar, .unknown].map(\.oid)
     let types = operands.map { $0.type.isArray ? $0.type.elementType ?? $0.type : $0.type }

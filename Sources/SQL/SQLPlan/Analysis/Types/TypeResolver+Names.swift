@@ -20,7 +20,7 @@ extension TypeResolver {
       throw failure(.undefinedObject, "type \"\(last)\" does not exist", at: name.location)
     }
     type = transactionIDs.available(type)
-    if type.isOfLevel15 {
+    if type.isOfLevel17 {
       try requireLevel(FeatureLevel.textSearch, for: "type \(last)", at: name.location)
     }
     if (type.elementType ?? type) == .lsn {
@@ -28,7 +28,7 @@ extension TypeResolver {
     }
     type.modifier = try modifier(type, name)
     if last != TypeName.trimmedCharacters { type = blanks.keeping(type) }
-    if type != type.forClients { try requireLevel(FeatureLevel.mysqlOrders, for: "this type", at: name.location) }
+    if type != type.forClients { try requireLevel(FeatureLevel.mysqlTables, for: "this type", at: name.location) }
     if type.category == .pseudo,
       ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0
     {

@@ -5,15 +5,17 @@ import SQLTypes
 // Functions and casts whose results changed at a feature level. The catalog's tables name the former
 // implementations, which older nodes run, and on which stored indexes, checks and partition keys depend.
 extension TypeResolver {
-  /// The feature level whose implementations the expression gets.
-  var functionLevel: UInt32 { min(planner.image.featureLevel, analyzer.formerFunctionLevel ?? .max) }
-  private var usesRevisions: Bool { functionLevel >= FeatureLevel.revisedFunctions }
+  /// Whether the expression gets the newest implementations.
+  var hasNewestFunctions: Bool { usesRevisions && analyzer.formerGeneration == nil }
+  private var usesRevisions: Bool {
+    planner.image.featureLevel >= FeatureLevel.revisedFunctions && analyzer.formerGeneration != .original
+  }
 
   /// The signature with its newest implementation.
   func revised(_ signature: FunctionSignature, for arguments: [TypedExpression]) -> FunctionSignature {
     guard usesRevisions, signature.kind == .function else { return signature }
-    let newest = functionLevel >= FeatureLevel.moreFunctions ? FunctionRevisions.sql(for: signature, arguments) : nil
-    guard let sql = newest ?? FunctionRevisions.sqlOfLevel22(for: signature, arguments) else { return signature }
+    let newest = hasNewestFunctions ? FunctionRevisions.sql(for: signature, arguments) : nil
+    guard let sql = newest ?? FunctionRevisions.patternSQL(for: signature, arguments) else { return signature }
     return signature.with(.inline(sql))
   }
 
@@ -63,10 +65,10 @@ extension FunctionSignature {
 }
 
 extension Image {
-  /// The level whose built-in functions a routine keeps, because older indexes or generated columns store its results.
-  package func formerFunctionLevel(of routine: FunctionDefinition) -> UInt32? {
+  /// The built-in functions that a routine keeps, because older indexes or generated columns store its results.
+  package func formerGeneration(of routine: FunctionDefinition) -> FunctionGeneration? {
     settings["sql.former_routines"] != nil && isFormer(routine.id, listedIn: "sql.former_routines")
-      ? FeatureLevel.moreFunctions - 1 : nil
+      ? .formerRoutines : nil
   }
 }
 
@@ -96,13 +98,13 @@ extension Planner {
 
   /// Whether an earlier feature level would have stored the same expressions for the index.
   package func mayHaveFormerFunctions(_ index: IndexDefinition, on table: TableDefinition) -> Bool {
-    keepingFunctions(of: index, on: table).formerFunctionLevel != nil
+    keepingFunctions(of: index, on: table).formerGeneration != nil
   }
 
-  /// Whether a generated column's expression had other results before feature level 24. One of MySQL keeps its own level.
+  /// Whether a generated column's expression has other results in a former routine. One of MySQL keeps its own generation.
   package func hasRevisedFunctions(_ text: String, on table: TableDefinition) -> Bool {
     var former = self
-    former.formerFunctionLevel = FeatureLevel.moreFunctions - 1
+    former.formerGeneration = .formerRoutines
     let texts = [former, self].map {
       try? $0.forStoredText.indexExpression(
         StoredExpression(text, parse: parse).enclosedTree(), .key, of: table, text: nil
@@ -111,14 +113,11 @@ extension Planner {
     return texts[0] != texts[1] && !text.hasPrefix("mysql.")
   }
 
-  /// Tries the functions before each revision, and falls back on the newest.
+  /// Tries the original functions, and falls back on the newest.
   private func oldest(where matches: (Planner) -> Bool) -> Planner {
     var former = self
-    for revision in [FeatureLevel.revisedFunctions, FeatureLevel.moreFunctions, FeatureLevel.exactLocales] {
-      former.formerFunctionLevel = revision - 1
-      if matches(former) { return former }
-    }
-    return self
+    former.formerGeneration = .original
+    return matches(former) ? former : self
   }
 }
 
@@ -127,9 +126,9 @@ extension ExpressionAnalyzer {
   func indexed(_ text: String, by index: IndexDefinition, on table: TableDefinition, _ scope: Scope) throws(SQLError)
     -> TypedExpression
   {
-    let outer = analyzer.formerFunctionLevel
-    analyzer.formerFunctionLevel = planner.keepingFunctions(of: index, on: table).formerFunctionLevel
-    defer { analyzer.formerFunctionLevel = outer }
+    let outer = analyzer.formerGeneration
+    analyzer.formerGeneration = planner.keepingFunctions(of: index, on: table).formerGeneration
+    defer { analyzer.formerGeneration = outer }
     return try inStoredText { () throws(SQLError) in try blanks.trimmed(analyze(analyzer.parseExpression(text), scope))
     }
   }

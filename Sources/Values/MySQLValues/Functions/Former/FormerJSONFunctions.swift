@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// The JSON functions before feature level 24, which stored expressions still call. They rewrite numbers and escapes.
+/// The JSON functions before feature level 29, which stored expressions still call. They rewrite numbers and escapes.
 enum FormerJSONFunctions {
   static let all = readers + writers
 

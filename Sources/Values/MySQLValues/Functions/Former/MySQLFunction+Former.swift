@@ -1,6 +1,6 @@
 import SQLTypes
 
-// The functions as they were before feature level 24. Stored expressions call them, so their results must not change.
+// The functions as they were before feature level 29. Stored expressions call them, so their results must not change.
 extension MySQLFunction {
   static let former =
     formerDates + formerOthers + FormerJSONFunctions.all + FormerJSONFunctions.all.map(\.readingEscapedZero)

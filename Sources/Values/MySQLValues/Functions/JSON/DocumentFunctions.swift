@@ -1,11 +1,11 @@
 import SQLTypes
 
-/// The JSON functions, from feature level 24 on. A document or path that is not valid gives NULL.
+/// The JSON functions, from feature level 29 on. A document or path that is not valid gives NULL.
 enum DocumentFunctions {
   static let all: [MySQLFunction] = Array(
     [readers, searches, comparisons, writers, makers, [DocumentTable.function], withDuplicateKeys].joined())
 
-  /// From feature level 25 on, a path finds all members with the same key, and their order does not count.
+  /// From `StoredGeneration` 25 on, a path finds all members with the same key, and their order does not count.
   private static let withDuplicateKeys = (readers + searches + comparisons).filter {
     MySQLFunction.readersOfDuplicateKeys.contains($0.name)
   }.map { function in

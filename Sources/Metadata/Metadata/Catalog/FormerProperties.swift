@@ -1,4 +1,4 @@
-// Below feature level 19, logs and commands have a property as an option with a name and a text. The events of properties and
+// Below feature level 29, logs and commands have a property as an option with a name and a text. The events of properties and
 // publications are then `AttachmentSet` and `AttachmentDropped`.
 
 extension Attachment {
@@ -30,7 +30,7 @@ extension Event {
     }
   }
 
-  /// The kinds by which a filter finds it: its typed kind, and its kind below feature level 19.
+  /// The kinds by which a filter finds it: its typed kind, and its kind below feature level 29.
   package var searchedKinds: [String] {
     switch self {
     case .attachment(.set(let attachment)) where attachment.topic != nil: [typed.kind, "AttachmentSet"]

@@ -2,7 +2,7 @@ import Metadata
 import MetadataAudit
 import Testing
 
-@Suite struct DropsBeforeLevel19Tests {
+@Suite struct FormerDropsTests {
   @Test func `A search finds an old drop by its typed kind`() throws {
     let log = try AuditFixture()
     let attribute = Attachment(of: WellKnown.firstRole, .role(.bypassesRowSecurity)).written(at: 18)

@@ -3,7 +3,7 @@ import SQLRoutines
 import SQLTypes
 import SessionCore
 
-// Applications may count on the way in which rules ran before feature level 23: see `Image.isFormerRule`.
+// Applications may count on the way in which rules ran before feature level 29: see `Image.isFormerRule`.
 extension WriteRules {
   /// Runs all rules for one row after another, and returns the changes that none takes the place of.
   func runForEachRow(_ changes: [Change], of write: RowwiseWrite) async throws -> [Change] {

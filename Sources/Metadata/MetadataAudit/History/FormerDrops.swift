@@ -1,7 +1,7 @@
 import Metadata
 
-/// Gives `AttachmentDropped` the typed form of feature level 19. The old event has only an id, so this remembers what the id meant.
-package struct DropsBeforeLevel19: Sendable {
+/// Gives `AttachmentDropped` the typed form of feature level 29. The old event has only an id, so this remembers what the id meant.
+package struct FormerDrops: Sendable {
   private var attachments: [ObjectID: Attachment] = [:]
 
   package init() {}

@@ -1,0 +1,26 @@
+/// Built-in functions that stored values keep, although the cluster has reached `FeatureLevel.revisedFunctions`.
+package enum FunctionGeneration: Sendable {
+  /// No revision applies. Indexes and checks from before that level have these functions.
+  case original
+  /// Only `FunctionRevisions.patternSQL` and the casts between integers and oids are revised. The routines in
+  /// `sql.former_routines` have these functions, and indexes and generated columns store their results.
+  case formerRoutines
+}
+
+/// A routine and a stored expression of MySQL's dialect carry a number, and follow the rules up to that number.
+///
+/// A new definition gets the cluster's feature level. The numbers here are not feature levels, but stored definitions can have
+/// them: `keepingOlderTypes` writes one, and release 11a5c3b could run at each of them.
+enum StoredGeneration {
+  static let mysqlOrders: UInt32 = 23
+  static let mysqlFunctions: UInt32 = 24
+  /// Also `RareCalls`.
+  static let mysqlDates: UInt32 = 25
+  static let commonYearZero: UInt32 = 26
+  static let mysqlViews: UInt32 = 26
+  static let inlinedCollations: UInt32 = 26
+  /// Also the collations of casts.
+  static let mysqlCalendar: UInt32 = 27
+  static let characterSets: UInt32 = 28
+  static let transactionIDs: UInt32 = 28
+}
