@@ -1,4 +1,4 @@
-# docs/guides/kubernetes.md explains how to use the chart.
+# docs/guides/containers.md explains how to use the chart.
 
 # No image is published: build one (docs/guides/containers.md), and push it to your registry.
 image: kunlog:latest
