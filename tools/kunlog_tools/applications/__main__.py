@@ -9,9 +9,9 @@ from collections.abc import Callable
 from contextlib import ExitStack
 from pathlib import Path
 
-from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
-from kunlog_tools.bench.sharded import quick_start
+from kunlog_tools.cluster import quick_start
+from kunlog_tools.program import add_kunlog_option, find_kunlog
 
 from . import clients, operations, servers
 from .site import Site
@@ -28,7 +28,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     parser = argparse.ArgumentParser(prog="tools/check-applications", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(APPLICATIONS)}")
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    add_kunlog_option(parser)
     parser.add_argument("--port", type=int, help="use the running quick start with this port for PostgreSQL's protocol")
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - set(APPLICATIONS):
@@ -36,7 +36,7 @@ def main() -> int:
     failed = 0
     with ExitStack() as stack:
         scratch = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-applications-", dir="/var/tmp"))
-        port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog), scratch, loops=2))[1]
+        port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog), scratch, loops=2)).port
         for name in arguments.names or APPLICATIONS:
             began = time.monotonic()
             try:

@@ -21,10 +21,9 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from kunlog_tools import ROOT
-from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure, progress
 from kunlog_tools.compat.connection import Lost
+from kunlog_tools.program import add_kunlog_option, find_kunlog
 from kunlog_tools.test.sql import files_named, label
 
 from . import changes, dumps, schemas, tables
@@ -66,7 +65,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--share", type=int, metavar="SEED", help="only a few files and lives, which the seed chooses")
     parser.add_argument("--one-by-one", action="store_true", help="restores each table with a command of its own (slow)")
     parser.add_argument("--verbose", action="store_true", help="prints every finding in full, not only the first of each kind")
-    parser.add_argument("--kunlog", default=str(ROOT / ".build/release/kunlog"), help="the program (.build/release/kunlog)")
+    add_kunlog_option(parser)
     has_memory = MEMORY.is_dir() and shutil.disk_usage(MEMORY).free > SCRATCH_BYTES
     parser.add_argument("--scratch", default=MEMORY if has_memory else "/var/tmp", help="for the clusters' data (%(default)s)")
     given = parser.parse_args()
@@ -82,15 +81,15 @@ class Check:
         self.site, self.given, self.report = site, given, report
         self.properties = [name for name in PROPERTIES if name in given.properties.split(",")]
         self.counts: Counter[str] = Counter()
-        with site.source.running(site.empty_backup) as cluster:
+        with site.source.restored(site.empty_backup) as cluster:
             self.empty = {is_mysql: dumps.take(cluster, is_mysql) for is_mysql in (False, True)}
 
     def run(self, source: Source) -> None:
         site, has_tables = self.site, "tables" in self.properties
-        with site.source.running(site.empty_backup) as cluster:
+        with site.source.restored(site.empty_backup) as cluster:
             if has_tables:
                 shutil.rmtree(site.backup, ignore_errors=True)
-                cluster.command("backup", "create", "--folder", site.backup)
+                cluster.run("backup", "create", "--folder", site.backup)
             recorder = Recorder(cluster, source, self.empty[source.is_mysql], has_tables)
             moments = recorder.moments
             try:
@@ -112,20 +111,20 @@ class Check:
             yield from (("changes", findings) for findings in changes.check(site.source, moments))
         chosen = [moment for moment, _ in last_chances(moments, lambda *_: True)]
         if "tables" in self.properties:
-            site.source.command("backup", "archive", "--folder", site.backup)
+            site.source.run("backup", "archive", "--folder", site.backup)
             restores = tables.due([moments[0], *chosen], self.given.one_by_one)
         for moment in chosen:
             batches = restores.get(moment.index, [])
             last = batches.pop() if batches and moment is moments[-1] else None
             if "schemas" in self.properties:
-                with site.copy.running(site.empty_backup) as copy:
+                with site.copy.restored(site.empty_backup) as copy:
                     yield "schemas", (findings := schemas.check(site.source, copy, moment, is_mysql))
                     # The copy lacks the rows that a foreign key may need, so a restore with a finding is repeated below.
                     if batches and not findings and not tables.check(site, copy, moment, batches[-1], is_mysql):
                         batches.pop()
                         yield "tables", []
             for batch in batches:
-                with site.copy.running(site.backup, "--time", moment.time) as copy:
+                with site.copy.restored(site.backup, "--time", moment.time) as copy:
                     yield "tables", tables.check(site, copy, moment, batch, is_mysql)
             if last:
                 yield "tables", tables.check(site, site.source, moment, last, is_mysql)

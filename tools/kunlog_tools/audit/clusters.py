@@ -4,10 +4,9 @@ import contextlib
 import shutil
 from collections.abc import Iterator
 
-from kunlog_tools.bench.common import Failure, consecutive_ports, run
-from kunlog_tools.bench.sharded import quick_start
+from kunlog_tools.bench.common import Failure, consecutive_ports
+from kunlog_tools.cluster import Cluster, quick_start
 from kunlog_tools.compat.connection import Connection
-from kunlog_tools.lives.stages import Cluster
 
 TIMEOUT_SECONDS = 120
 # A restored cluster takes five ports for its nodes, two for clients, and five for metrics, 100 above the first.
@@ -21,22 +20,18 @@ class SmallCluster(Cluster):
         self.node_port, self.port, self.mysql_port = node_port, node_port + 6, node_port + 7
         self.connections: dict[str, Connection] = {}
 
-    def restore(self, folder: str, *options: str) -> None:
+    def replace_with(self, folder: str, *options: str) -> None:
         shutil.rmtree(self.data, ignore_errors=True)
-        run([
-            self.program, "backup", "restore", "--folder", folder, "--into", self.data, "--node-port", str(self.node_port),
-            "--postgres-port", str(self.port), *options], timeout=TIMEOUT_SECONDS)
+        self.restore(folder, self.node_port, self.port, *options)
 
     @contextlib.contextmanager
-    def running(self, folder: str, *options: str) -> Iterator["SmallCluster"]:
-        self.restore(folder, *options)
-        try:
-            self.start("--console-port", "0")
-            yield self
-        finally:
-            self.disconnect()
-            with contextlib.suppress(Failure):
-                self.stop()
+    def restored(self, folder: str, *options: str) -> Iterator["SmallCluster"]:
+        self.replace_with(folder, *options)
+        with self.running("--console-port", "0"):
+            try:
+                yield self
+            finally:
+                self.disconnect()
 
     def address(self, database: str = "postgres", user: str = "abc") -> str:
         return f"host=127.0.0.1 port={self.port} user={user} password=abc dbname='{database}' sslmode=disable"
@@ -61,9 +56,9 @@ class Site:
 
     def __init__(self, program: str, directory: str) -> None:
         self.empty_backup, self.backup = f"{directory}/empty", f"{directory}/backup"
-        with quick_start(program, directory, loops=1, tolerates_stalls=True) as (data, _):
-            Cluster(program, data, 1).command("backup", "create", "--folder", self.empty_backup)
-        shutil.rmtree(data)
+        with quick_start(program, directory, loops=1, tolerates_stalls=True) as cluster:
+            cluster.run("backup", "create", "--folder", self.empty_backup)
+        shutil.rmtree(cluster.data)
         first = consecutive_ports(PORT_COUNT)
         self.source, self.copy, self.temporary = (
             SmallCluster(program, f"{directory}/{name}", first + number * PORTS_PER_CLUSTER)

@@ -36,7 +36,7 @@ def restore(site: Site, target: SmallCluster, moment: Moment, tables: list[Subje
     database, names = tables[0].database, [quoted(table.schema, table.name) for table in tables]
     violators = violating_tables(target, tables)
     target.rows(f"DROP TABLE {', '.join(names)} CASCADE", database)
-    site.temporary.restore(
+    site.temporary.replace_with(
         site.backup, "--time", moment.time, "--database", database, *(f"--table={name}" for name in names),
         "--data", target.data, "--to", f"postgresql://abc@127.0.0.1:{target.port}/{quote(database)}",
         *["--accept-changes"] * bool(violators))

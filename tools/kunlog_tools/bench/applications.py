@@ -10,10 +10,11 @@ from functools import partial
 from itertools import accumulate
 from pathlib import Path
 
-from .clusters import find_kunlog
+from kunlog_tools.cluster import quick_start
+
 from .common import Failure, progress, run
 from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .sharded import MariaDBServer, mariadb, quick_start
+from .sharded import MariaDBServer, mariadb
 
 VOCABULARY = 50_000
 QUIET_SECONDS = 20
@@ -31,7 +32,6 @@ def add_arguments(commands) -> None:
     parser = commands.add_parser("applications", help="searches of text, and dumps of single rows")
     parser.add_argument("--documents", type=int, default=1_000_000, help="(1000000); 0: no searches")
     parser.add_argument("--inserts", type=int, default=100_000, help="(100000); 0: no dumps")
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.add_argument("--scratch", default="/var/tmp", help="where the servers live (/var/tmp)")
     parser.set_defaults(run=benchmark)
 
@@ -102,11 +102,10 @@ def dumps(name: str, loaders: list[Callable[[str], object]], count: int) -> None
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
     peer = scratch_postgresql(newest_postgresql(None), arguments.scratch, ["-c", "shared_buffers=1GB"])
-    with scratch as folder, quick_start(program, folder) as (_, port), peer as postgresql:
-        both = [Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), postgresql]
+    with scratch as folder, quick_start(arguments.kunlog, folder) as cluster, peer as postgresql:
+        both = [cluster.database, postgresql]
         if arguments.inserts:
             print("| Dump | Kunlog | The reference | Ratio |\n|---|--:|--:|--:|")
             dumps("psql", [partial(script, database) for database in both], arguments.inserts)
@@ -114,7 +113,7 @@ def benchmark(arguments: argparse.Namespace) -> None:
             other = MariaDBServer(folder, "mariadb", "127.0.0.1", lambda _: [])
             try:
                 other.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc")
-                ports = [port + 3, other.port]
+                ports = [cluster.port + 3, other.port]
                 for number in ports:
                     mariadb(number, "CREATE DATABASE dump", "abc")
                 dumps("mysql", [partial(mariadb, number, user="abc", database="dump") for number in ports], arguments.inserts)

@@ -12,10 +12,10 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from .clusters import find_kunlog
+from kunlog_tools.cluster import Cluster, quick_start
+
 from .common import Failure, consecutive_ports, percentile, progress, require_disk, run
 from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .sharded import quick_start
 
 # Four rows fill a page of SQLite. Their text is hexadecimal, so it compresses to half.
 ROW_BYTES, BATCH = 960, 20_000
@@ -30,7 +30,6 @@ def add_arguments(commands) -> None:
     backup.add_argument("--rate", type=int, default=300, help="reads with an update, per second (300)")
     backup.add_argument("--max-rate", type=int, nargs="*", default=[], help="further backups, limited to so many MB/s")
     backup.add_argument("--later", type=int, default=10, help="seconds of load between backup and restored moment (10)")
-    backup.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     backup.add_argument("--scratch", default="/var/tmp", help="where the servers live, on the disk to be measured (/var/tmp)")
     backup.set_defaults(run=benchmark)
 
@@ -93,44 +92,41 @@ def measure(database: Database, command: list[str], arguments: argparse.Namespac
     return seconds
 
 
-def restore(program: str, folder: list[str], totals: str, directory: Path) -> float:
+def restore(program: str, folder: str, totals: str, directory: Path) -> float:
     """The seconds until the restored cluster answers with the last update."""
-    port, data, start = consecutive_ports(130), str(directory / "restored"), time.monotonic()
-    copy = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres")
-    run([program, "backup", "restore", *folder, "--into", data, "--postgres-port", str(port), "--node-port", str(port + 5)])
+    port, start = consecutive_ports(130), time.monotonic()
+    copy = Cluster(program, str(directory / "restored"), timeout_seconds=None)
+    copy.restore(folder, port + 5, port)
     progress(f"the files are written after {time.monotonic() - start:.0f} s …")
-    try:
-        run([program, "quickstart", "--data", data, "--detach"])
+    with copy.running():
         while time.monotonic() - start < 3600:
             with contextlib.suppress(Failure):
-                copy.psql("SELECT sum(n) FROM counters")
+                copy.database.psql("SELECT sum(n) FROM counters")
                 break
         seconds = time.monotonic() - start
-        if (found := copy.psql(TOTALS)) != totals:
+        if (found := copy.database.psql(TOTALS)) != totals:
             raise Failure(f"the restored cluster has {found}, not {totals}")
-    finally:
-        run([program, "quickstart", "stop", "--data", data])
-    shutil.rmtree(data)
+    shutil.rmtree(copy.data)
     return seconds
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program, binaries = find_kunlog(arguments.kunlog), newest_postgresql(None)
+    program, binaries = arguments.kunlog, newest_postgresql(None)
     with tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as name:
         require_disk(name)
-        directory, folder = Path(name), ["--folder", f"{name}/backups"]
-        with quick_start(program, name) as (data, port):
-            kunlog = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres")
-            run([program, "shard", "add", "--replicas", str(arguments.replicas), "--data", data])
+        directory, folder = Path(name), f"{name}/backups"
+        with quick_start(program, name) as cluster:
+            kunlog, cluster.timeout_seconds = cluster.database, None
+            cluster.run("shard", "add", "--replicas", str(arguments.replicas))
             fill(kunlog, arguments.gigabytes, "WITH (shard = 3)")
-            create = [program, "backup", "create", *folder, "--data", data, "--full"]
+            create = [program, "backup", "create", "--folder", folder, "--data", cluster.data, "--full"]
             ours = measure(kunlog, create, arguments, directory)
             for rate in arguments.max_rate:
                 measure(kunlog, [*create, "--max-rate", str(rate), "--keep", "1"], arguments, directory)
             under_load(kunlog, arguments.rate, directory, lambda: time.sleep(arguments.later))
-            run([program, "backup", "archive", *folder, "--data", data])
+            cluster.run("backup", "archive", "--folder", folder)
             totals = kunlog.psql(TOTALS)
-        shutil.rmtree(data)
+        shutil.rmtree(cluster.data)
         print(f"kunlog: restore {arguments.gigabytes * 1000 / restore(program, folder, totals, directory):.0f} MB/s", flush=True)
         with scratch_postgresql(binaries, arguments.scratch) as peer:
             fill(peer, arguments.gigabytes)

@@ -8,8 +8,7 @@ import subprocess
 import threading
 import time
 
-from .clusters import end_with_parent
-from .common import Failure, progress, run
+from .common import Failure, end_with_parent, progress, run
 from .libpq import Connection
 
 # Statements that are sent as one.
@@ -61,12 +60,12 @@ def steps(first, last, make):
 
 
 def append_range(kunlog, first, last):
-    with open(os.path.join(kunlog.data, "cluster.json"), encoding="utf-8") as file:
+    with open(os.path.join(kunlog.cluster.data, "cluster.json"), encoding="utf-8") as file:
         processes = json.load(file)["processes"]
-    certificates = os.path.join(kunlog.data, "certificates")
+    certificates = os.path.join(kunlog.cluster.data, "certificates")
     run([
-        kunlog.program, "bench", "meta", "catalog", "--in-cluster", "--prefix", "catalog_", "--first", str(first), "--tables",
-        str(last - first), "--endpoints",
+        kunlog.cluster.program, "bench", "meta", "catalog", "--in-cluster", "--prefix", "catalog_", "--first", str(first),
+        "--tables", str(last - first), "--endpoints",
         ",".join(f"{one['host']}:{one['port']}" for one in processes if one["role"] == "meta"),
         "--certificate", f"{certificates}/operator.pem", "--key", f"{certificates}/operator.key", "--authority",
         f"{certificates}/ca.pem"], timeout=3_600)
@@ -131,7 +130,7 @@ QUERIES = ("row_seconds", "listed_seconds", "counted_seconds")
 
 def ports(kunlog):
     """Where the quick start's compute nodes take clients, by name."""
-    with open(os.path.join(kunlog.data, "cluster.json"), encoding="utf-8") as file:
+    with open(os.path.join(kunlog.cluster.data, "cluster.json"), encoding="utf-8") as file:
         processes = json.load(file)["processes"]
     return {one["name"]: one["postgres_port"] for one in processes if one["role"] == "compute"}
 
@@ -141,8 +140,8 @@ def new_node(kunlog, tables):
     began; it is removed again."""
     known = set(ports(kunlog))
     adding = subprocess.Popen(
-        [kunlog.program, "compute", "add", "--data", kunlog.data], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
-        preexec_fn=end_with_parent)
+        [kunlog.cluster.program, "compute", "add", "--data", kunlog.cluster.data], stdout=subprocess.DEVNULL,
+        stderr=subprocess.PIPE, text=True, preexec_fn=end_with_parent)
     try:
         name, connection = connect(kunlog, known, adding)
         times = {"connected_seconds": boot_time()}
@@ -159,12 +158,12 @@ def new_node(kunlog, tables):
         raise Failure(f"kunlog compute add: {errors.strip()}")
     if (count, row, listed) != (tables, [["last"]], [["public", f"catalog_{tables - 1}", "table", "abc"]]):
         raise Failure(f"the new node does not show the catalog: {count} tables, a row of the last one {row}, its entry {listed}")
-    begun, memory = process(kunlog.pid(name))
+    begun, memory = process(*kunlog.cluster.pids_of(name))
     result = {key: round(time - begun, 2) for key, time in times.items()} | {"memory_megabytes": memory}
     progress(
         f"{name}: a client after {result['connected_seconds']} s, a row after {result['row_seconds']} s, \\dt of one table after"
         f" {result['listed_seconds']} s, all tables counted after {result['counted_seconds']} s, {memory} MB")
-    run([kunlog.program, "compute", "remove", name, "--grace", "0", "--data", kunlog.data], timeout=120)
+    kunlog.cluster.run("compute", "remove", name, "--grace", "0")
     return result
 
 

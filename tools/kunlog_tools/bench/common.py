@@ -1,13 +1,20 @@
 """What every benchmark needs: running commands, the machine, percentiles."""
 
 import contextlib
+import ctypes
 import datetime
 import itertools
 import os
 import random
+import signal
 import socket
 import subprocess
 import sys
+import time
+from collections.abc import Callable
+from typing import TypeVar
+
+Value = TypeVar("Value")
 
 # The ports of the servers that tools start. Each server or cluster takes a block of 50.
 FIRST_PORT, LAST_PORT = map(int, os.environ.get("KUNLOG_TOOL_PORTS", "20000-29999").split("-"))
@@ -27,12 +34,31 @@ def progress(text):
 def run(command, **options):
     """Runs a command to its end; its output, or a Failure with what it said."""
     try:
-        result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, **options)
+        result = subprocess.run(command, capture_output=True, text=True, **options)
     except subprocess.TimeoutExpired as late:
         raise Failure(f"{' '.join(command[:4])} … did not end within {late.timeout:.0f} s") from None
     if result.returncode != 0:
-        raise Failure(f"{' '.join(command[:4])} … ended with {result.returncode}:\n{(result.stderr.strip() or result.stdout.strip())}")
+        said = result.stderr.strip() or result.stdout.strip()
+        raise Failure(f"{' '.join(command[:4])} … ended with {result.returncode}:\n{said}")
     return result.stdout
+
+
+def end_with_parent() -> None:
+    """In the child: a tool that is killed must leave no servers behind."""
+    ctypes.CDLL(None).prctl(1, signal.SIGTERM)
+
+
+def wait_until(what: str, condition: Callable[[], Value], seconds: float = 60) -> Value:
+    """Returns the condition's first true value. A Failure counts as false: its server may just have been killed."""
+    deadline, reason = time.monotonic() + seconds, ""
+    while time.monotonic() < deadline:
+        try:
+            if value := condition():
+                return value
+        except Failure as failure:
+            reason = str(failure)
+        time.sleep(0.1)
+    raise Failure(f"not within {seconds:.0f} s: {what} {reason}")
 
 
 def consecutive_ports(count):
@@ -96,7 +122,7 @@ def machine():
 
 
 def now():
-    return datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="seconds")
+    return datetime.datetime.now(datetime.UTC).isoformat(timespec="seconds")
 
 
 def command_line():

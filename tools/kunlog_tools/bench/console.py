@@ -12,12 +12,11 @@ from collections.abc import Callable
 from pathlib import Path
 
 from kunlog_tools import ROOT
+from kunlog_tools.cluster import quick_start
 
 from . import catalog
-from .clusters import find_kunlog
 from .common import Failure, progress, run
-from .postgresql import Database
-from .sharded import Kunlog, quick_start
+from .sharded import Kunlog
 from .usage import processes
 
 WATCHED_SECONDS = 30
@@ -28,7 +27,6 @@ def add_arguments(commands) -> None:
     console.add_argument("--tables", type=int, default=10_000, help="(10,000)")
     console.add_argument("--records", type=int, default=1_000_000, help="(1,000,000)")
     console.add_argument("--rest", action="store_true", help="only the processor time of a new cluster without work")
-    console.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     console.add_argument("--scratch", default="/var/tmp", help="where the cluster lives (/var/tmp)")
     console.set_defaults(run=benchmark)
 
@@ -140,23 +138,21 @@ def browse(data: str, tables: list[str]) -> None:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog)
-    with (
-        tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as name,
-        quick_start(program, name) as (data, port),
-    ):
+    scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
+    with scratch as name, quick_start(arguments.kunlog, name) as cluster:
+        program, data = cluster.program, cluster.data
         if arguments.rest:
             in_browser(data)
             return
-        kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
+        kunlog = Kunlog(cluster)
         progress("notes …")
         add_notes(program, data, arguments.records // 2)
-        catalog.create(kunlog, port, arguments.tables, 8)
+        catalog.create(kunlog, cluster.port, arguments.tables, 8)
         progress("more notes …")
         add_notes(program, data, arguments.records // 2)
         time.sleep(10)
         step = arguments.tables // 10
-        timed("log blame", 10, lambda number: run([program, "log", "blame", "table", f"catalog_{number * step}", "--data", data]))
+        timed("log blame", 10, lambda number: cluster.run("log", "blame", "table", f"catalog_{number * step}"))
         for condition in "object = 'public.catalog_7'", "record between 1000 and 1100", "time > now() - interval '5 s'":
             query = f"SELECT count(payload) FROM kunlog.history WHERE {condition}"
             timed(f"kunlog.history where {condition}", 5, lambda _, query=query: kunlog.query(query))  # type: ignore[misc]

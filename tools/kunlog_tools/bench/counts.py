@@ -2,7 +2,6 @@
 
 import argparse
 import glob
-import json
 import os
 import platform
 import re
@@ -20,14 +19,11 @@ from functools import partial
 from pathlib import Path
 
 from kunlog_tools import ROOT
-from kunlog_tools.streams.site import wait_until
+from kunlog_tools.cluster import Cluster, quick_start
 
 from . import callgrind, usage
-from .clusters import find_kunlog
-from .common import Failure, progress, run
+from .common import Failure, progress, run, wait_until
 from .counts_loads import LOADS, REPEATS, TABLES, Client
-from .postgresql import Database
-from .sharded import quick_start
 
 BUDGETS = Path(ROOT, "tools/budgets.toml")
 FAKETIME = "/usr/lib/*/faketime/libfaketime.so.1"
@@ -51,7 +47,6 @@ def add_arguments(commands) -> None:
     parser.add_argument("--check", action="store_true", help="fails if a count is more than a tenth above tools/budgets.toml")
     parser.add_argument("--keep", metavar="FOLDER", type=Path, help="keeps Callgrind's profiles and the system calls by name there")
     parser.add_argument("--callers", type=int, default=0, help="the depth of the stacks in profiles (0); needs a quiet machine")
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=benchmark)
 
 
@@ -65,13 +60,12 @@ def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespa
 class Site:
     """A quick start with the tables of the loads."""
 
-    def __init__(self, program: str, data: str, port: int, folder: Path, kept: Path) -> None:
-        self.program, self.data, self.folder, self.kept = program, data, folder, kept
-        self.database = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres")
+    def __init__(self, cluster: Cluster, folder: Path, kept: Path) -> None:
+        self.cluster, self.database, self.folder, self.kept = cluster, cluster.database, folder, kept
         self.database.psql(TABLES)
         # Otherwise the cluster would do this during the first samples.
         self.database.psql("ANALYZE")
-        run([program, "quickstart", "stop", "--data", data])
+        cluster.stop()
 
     @contextmanager
     def under(self, tool: list[str]) -> Iterator[Client]:
@@ -80,7 +74,7 @@ class Site:
         # libfaketime changes the environment of its first program, after which Swift finds no arguments. Hence the second env.
         command = [
             *tool, "env", f"LD_PRELOAD={glob.glob(FAKETIME)[0]}", "FAKETIME=+0 x0.1", "env",
-            self.program, "quickstart", "start", "--data", self.data, "--console-port", "0"]
+            self.cluster.program, "quickstart", "start", "--data", self.cluster.data, "--console-port", "0"]
         with open(self.folder / "log", "wb") as log, subprocess.Popen(command, stdout=log, stderr=log) as process:
             try:
                 writes = "".join(f"UPDATE {table} SET balance = 1 WHERE id = 1;" for table in ("account", "far_account"))
@@ -98,15 +92,8 @@ class Site:
         run(["psql", "-X", *["-c", "\\d account"] * times], env=self.database.environment())
 
     def shard_leader(self) -> str:
-        answers = []
-
-        def ask() -> str | None:
-            # A node under Valgrind often answers too late.
-            status = json.loads(run([self.program, "cluster", "status", "--json", "--data", self.data]))
-            answers.append(status["shards"][0].get("leader"))
-            return answers[-1]
-        wait_until("shard 1 has a leader", ask, 120)
-        return answers[-1]
+        # A node under Valgrind often answers too late.
+        return wait_until("shard 1 has a leader", lambda: self.cluster.status()["shards"][0].get("leader"), 120)
 
 
 class Profiler:
@@ -114,7 +101,7 @@ class Profiler:
 
     def __init__(self, site: Site) -> None:
         self.site, self.leader = site, site.shard_leader()
-        self.pids = {node: folder.name for node, folder in usage.processes(site.data).items()}
+        self.pids = {node: folder.name for node, folder in usage.processes(site.cluster.data).items()}
         self.nodes = {
             "compute": ["compute-1"], "leader": [self.leader], "meta": [node for node in self.pids if node.startswith("meta")],
             "followers": [node for node in self.pids if node.startswith("storage-1") and node != self.leader]}
@@ -207,7 +194,8 @@ def count_system_calls(site: Site, names: list[str]) -> dict[str, Counts]:
                 start = time.time()
                 client.run(LOADS[name])
                 periods[name].append((start, time.time()))
-        nodes = {thread: node for node, folder in usage.processes(site.data).items() for thread in os.listdir(folder / "task")}
+        folders = usage.processes(site.cluster.data)
+        nodes = {thread: node for node, folder in folders.items() for thread in os.listdir(folder / "task")}
     calls = [
         (float(moment), nodes.get(thread, "other"), call)
         for thread, moment, call in re.findall(r"^(\d+) +([\d.]+) (\w+)\(", trace.read_text(), re.MULTILINE)]
@@ -260,9 +248,9 @@ def benchmark(arguments: argparse.Namespace) -> None:
         kept = arguments.keep or folder
         kept.mkdir(parents=True, exist_ok=True)
         # Valgrind would read the debug information again for each node.
-        run(["objcopy", "--strip-debug", find_kunlog(arguments.kunlog), program])
-        with quick_start(program, directory, loops=1) as (data, port):
-            site = Site(program, data, port, folder, kept)
+        run(["objcopy", "--strip-debug", arguments.kunlog, program])
+        with quick_start(program, directory, loops=1) as cluster:
+            site = Site(cluster, folder, kept)
             detailed = [name for name in names if name in DETAILED]
             calls = count_system_calls(site, detailed) if detailed else {}
             counts = count_instructions(site, names, arguments.callers)

@@ -13,13 +13,12 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from kunlog_tools import ROOT
+from kunlog_tools.cluster import quick_start
 
-from .clusters import find_kunlog
 from .common import Failure, check_choices, command_line, machine, machine_text, now, progress, require_disk, run, write_report
 from .libpq import Connection
 from .meta import commit
 from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .sharded import quick_start
 
 # Each suite's file, and whether Kunlog partitions its large tables.
 SUITES = {"forum": ("forum", False), "tpch": ("tpch", False), "tpch_partitioned": ("tpch", True)}
@@ -52,7 +51,6 @@ def add_arguments(commands: argparse._SubParsersAction) -> None:
     joins.add_argument("--timeout", type=int, default=60, help="seconds for one query (%(default)s)")
     joins.add_argument("--ports", type=int, nargs=2, metavar=("KUNLOG", "POSTGRESQL"), help="servers that run already, for abc/abc")
     joins.add_argument("--loaded", action="store_true", help="with --ports: use the tables of the last run")
-    joins.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     joins.add_argument("--scratch", default="/var/tmp", help="where the servers live, on the disk to be measured (/var/tmp)")
     joins.add_argument("--report", help="also put the tables into this Markdown file")
     joins.add_argument("--json", action="store_true", help="print one JSON document")
@@ -75,9 +73,9 @@ def servers(arguments: argparse.Namespace, directory: str) -> Iterator[list[int]
         return
     with (
         scratch_postgresql(newest_postgresql(None), arguments.scratch) as peer,
-        quick_start(find_kunlog(arguments.kunlog), directory) as (_, port),
+        quick_start(arguments.kunlog, directory) as cluster,
     ):
-        yield [port, peer.port]
+        yield [cluster.port, peer.port]
 
 
 def benchmark(arguments: argparse.Namespace) -> None:

@@ -8,11 +8,12 @@ import tempfile
 import time
 import urllib.request
 
-from .clusters import find_kunlog
+from kunlog_tools.cluster import quick_start
+
 from .common import command_line, machine, machine_text, now, percentile, progress, require_disk, write_report
 from .moves import Load
-from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .sharded import Kunlog, PostgreSQL, quick_start
+from .postgresql import newest_postgresql, scratch_postgresql
+from .sharded import Kunlog, PostgreSQL
 from .watch import commit
 
 # Statements whose time is compared, in the order in which they run.
@@ -36,7 +37,6 @@ def add_arguments(commands):
     large.add_argument("--rows", type=int, default=1_000_000, help="rows of the large table (1,000,000)")
     large.add_argument("--clients", type=int, default=8, help="clients of the other table (8)")
     large.add_argument("--rounds", type=int, default=5, help="rounds of each query (5)")
-    large.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     large.add_argument("--scratch", default="/var/tmp", help="where the servers live, on the disk to be measured (/var/tmp)")
     large.add_argument("--report", help="also put the table into this Markdown file")
     large.add_argument("--json", action="store_true", help="print one JSON document")
@@ -49,7 +49,6 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog)
     binaries = newest_postgresql(None)
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch))
@@ -58,8 +57,7 @@ def benchmark(arguments):
             "machine": machine() | {"file_system": require_disk(directory)}, "rows": arguments.rows}
         with scratch_postgresql(binaries, arguments.scratch) as database:
             document["postgresql"] = measure(PostgreSQL(database), arguments)
-        data, port = stack.enter_context(quick_start(program, directory))
-        kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
+        kunlog = Kunlog(stack.enter_context(quick_start(arguments.kunlog, directory)))
         document["kunlog"] = measure(kunlog, arguments)
     if arguments.report:
         write_report(
@@ -127,7 +125,7 @@ def p99(statements):
 def largest_process(system):
     """The most memory that any process of the cluster has had resident."""
     most = 0
-    for process in system.processes():
+    for process in system.cluster.processes().values():
         with open(f"/proc/{process['pid']}/status", encoding="ascii") as status:
             most = max(most, *(int(line.split()[1]) * 1024 for line in status if line.startswith("VmHWM")))
     return most
@@ -137,7 +135,7 @@ def leader_changes(system):
     """How often replicas of shards have seen another leader; 0 for a system without."""
     if system.name != "kunlog":
         return 0
-    with open(os.path.join(system.data, "cluster.json"), encoding="utf-8") as file:
+    with open(os.path.join(system.cluster.data, "cluster.json"), encoding="utf-8") as file:
         ports = [process["metrics_port"] for process in json.load(file)["processes"]]
     total = 0
     for port in ports:

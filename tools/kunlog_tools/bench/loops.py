@@ -9,10 +9,10 @@ import struct
 import tempfile
 import time
 
-from .clusters import find_kunlog
-from .common import Failure, progress, run
+from kunlog_tools.cluster import quick_start
+
+from .common import Failure, progress
 from .libpq import Connection
-from .sharded import quick_start
 
 QUERY = b"Q" + struct.pack("!i", 13) + b"SELECT 1\0"
 READY = b"Z" + struct.pack("!i", 5) + b"I"
@@ -24,7 +24,6 @@ def add_arguments(commands) -> None:
     parser = commands.add_parser("loops", help="one compute node with one loop and with several")
     parser.add_argument("--duration", type=int, default=4, help="seconds per round (4)")
     parser.add_argument("--rounds", type=int, default=3, help="rounds per side, alternating (3)")
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=benchmark)
 
 
@@ -59,13 +58,13 @@ def load(port: int, connections: int, seconds: int) -> tuple[float, float]:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program, cores = find_kunlog(arguments.kunlog), len(os.sched_getaffinity(0))
+    program, cores = arguments.kunlog, len(os.sched_getaffinity(0))
     rounds: dict[int, list[tuple[float, float]]] = {1: [], cores: []}
-    with tempfile.TemporaryDirectory(prefix="kunlog-loops-", dir="/var/tmp") as name, quick_start(program, name) as (data, port):
+    with tempfile.TemporaryDirectory(prefix="kunlog-loops-", dir="/var/tmp") as name, quick_start(program, name) as cluster:
         for loops in [*rounds] * arguments.rounds:
-            run([program, "quickstart", "stop", "--data", data], timeout=60)
-            run([program, "quickstart", "start", "--data", data, "--detach", "--compute-loops", str(loops)], timeout=120)
-            rounds[loops].append(load(port, 4 * cores, arguments.duration))
+            cluster.stop()
+            cluster.start("--compute-loops", str(loops))
+            rounds[loops].append(load(cluster.port, 4 * cores, arguments.duration))
             progress(f"{loops} loops: {rounds[loops][-1][0]:,.0f}/s")
     rates = {loops: statistics.median(rate for rate, _ in all_rounds) for loops, all_rounds in rounds.items()}
     print("| Loops | SELECT 1 /s | Ratio | Cores of the client |\n|--:|--:|--:|--:|")

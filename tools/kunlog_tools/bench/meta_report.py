@@ -125,7 +125,8 @@ def restart(result):
         return f"Restart: {result['unavailable']}"
     return (
         f"Restart of a member with {result['events']:,} events after its snapshot, among them the making of"
-        f" {result['tables']:,} tables with a key each: {result['seconds']:.2f} s until it has applied them. Memory: {result['memory_bytes'] / 1e6:.0f} MB after writing them,"
+        f" {result['tables']:,} tables with a key each: {result['seconds']:.2f} s until it has applied them. Memory:"
+        f" {result['memory_bytes'] / 1e6:.0f} MB after writing them,"
         f" {result['memory_after_restart_bytes'] / 1e6:.0f} MB at most after the restart.")
 
 

@@ -12,12 +12,12 @@ import tempfile
 import threading
 import time
 
+from kunlog_tools.cluster import quick_start
+
 from . import catalog, moves_report
-from .clusters import end_with_parent, find_kunlog
-from .common import Failure, check_choices, command_line, machine, now, percentile, progress, require_disk, run
+from .common import Failure, check_choices, command_line, end_with_parent, machine, now, percentile, progress, require_disk
 from .libpq import Connection
-from .postgresql import Database
-from .sharded import Kunlog, MariaDBServer, quick_start, require_mariadb
+from .sharded import Kunlog, MariaDBServer, require_mariadb
 from .watch import commit
 
 PEERS = ("mysqldump",)
@@ -41,7 +41,6 @@ def add_arguments(commands):
     moves.add_argument("--moves", type=int, default=6, help="moves under load, there and back (6)")
     moves.add_argument("--rounds", type=int, default=2, help="rounds of the copy per side, alternating (2)")
     moves.add_argument("--tables", type=int, default=100_000, help="tables of the catalog that a new compute node serves (100,000)")
-    moves.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     moves.add_argument("--scratch", default="/var/tmp", help="where the servers live, on the disk to be measured (/var/tmp)")
     moves.add_argument("--report", help="also put the tables into this Markdown file, and the curve beside it")
     moves.add_argument("--json", action="store_true", help="print one JSON document")
@@ -56,7 +55,6 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog)
     if not shutil.which("psql"):
         raise Failure("psql is missing: apt-get install postgresql-client")
     sections, peers = arguments.sections.split(","), list(filter(None, arguments.against.split(",")))
@@ -70,23 +68,19 @@ def benchmark(arguments):
             "benchmark": "moves", "date": now(), "commit": commit(), "command": command_line(),
             "machine": machine() | {"file_system": require_disk(directory)}, "load_average": os.getloadavg()[0],
             "connections": arguments.connections}
-        data, port = stack.enter_context(quick_start(program, directory))
-        kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
+        kunlog = Kunlog(stack.enter_context(quick_start(arguments.kunlog, directory)))
+        kunlog.cluster.timeout_seconds = 1800
         if "load" in sections:
-            document["load"] = load(arguments, kunlog, port)
+            document["load"] = load(arguments, kunlog, kunlog.cluster.port)
         if "copy" in sections:
             document["copy"] = copy(arguments, kunlog, peers, directory)
         if "shard" in sections:
             document["shard"] = new_shard(kunlog)
         if "catalog" in sections:
-            document["catalog"] = catalog.measure(kunlog, port, arguments.tables, arguments.connections)
+            document["catalog"] = catalog.measure(kunlog, kunlog.cluster.port, arguments.tables, arguments.connections)
     if arguments.report:
         moves_report.write(document, arguments.report)
     print(json.dumps(document, indent=1) if arguments.json else moves_report.table(document))
-
-
-def kunlog_run(kunlog, *arguments, timeout=600):
-    return run([kunlog.program, *arguments, "--data", kunlog.data], timeout=timeout)
 
 
 def fill(kunlog, table, megabytes):
@@ -161,7 +155,7 @@ def load(arguments, kunlog, port):
             begun = time.time()
             time.sleep(arguments.before)
             moved = time.time()
-            kunlog_run(kunlog, "table", "move", "moving", "--to", "12"[(number + 1) % 2])
+            kunlog.cluster.run("table", "move", "moving", "--to", "12"[(number + 1) % 2])
             spans.append((begun, moved, time.time()))
             progress(f"move {number + 1} of {arguments.moves}: {spans[-1][2] - moved:.1f} s")
         time.sleep(arguments.before)
@@ -188,7 +182,7 @@ def milliseconds(seconds):
 
 def events(kunlog):
     """When each event of a migration was appended, in the clock that the clients have too."""
-    records = json.loads(kunlog_run(kunlog, "log", "show", "--kind", "migration", "--json"))["records"]
+    records = kunlog.cluster.document("log", "show", "--kind", "migration")["records"]
     return [(record["time_microseconds"] / 1e6, event["kind"]) for record in records for event in record["events"]]
 
 
@@ -241,8 +235,7 @@ def copy(arguments, kunlog, peers, directory):
             result["seconds"]["mysqldump"] = []
         for number in range(arguments.rounds):
             begun = time.monotonic()
-            kunlog_run(
-                kunlog, "table", "move", "copied", "--to", "12"[(number + 1) % 2], "--throttle", "0", timeout=1800)
+            kunlog.cluster.run("table", "move", "copied", "--to", "12"[(number + 1) % 2], "--throttle", "0")
             result["seconds"]["kunlog"].append(round(time.monotonic() - begun, 2))
             progress(f"copy {number + 1} of {arguments.rounds}: Kunlog {result['seconds']['kunlog'][-1]} s")
             if servers:
@@ -303,9 +296,9 @@ def dump_and_load(servers):
 def new_shard(kunlog):
     """From the answer of `shard add` to the first row in a table of the new shard."""
     begun = time.monotonic()
-    kunlog_run(kunlog, "shard", "add", "--replicas", "3")
+    kunlog.cluster.run("shard", "add", "--replicas", "3")
     added = time.monotonic()
-    number = max(one["id"] for one in json.loads(kunlog_run(kunlog, "shard", "list", "--json"))["shards"])
+    number = max(one["id"] for one in kunlog.cluster.document("shard", "list")["shards"])
     listed = time.monotonic()
     kunlog.query(f"CREATE TABLE first (id bigint PRIMARY KEY) WITH (shard = {number})")
     kunlog.query("INSERT INTO first VALUES (1)")

@@ -46,7 +46,8 @@ def load(result, connections):
         for number, move in enumerate(result["moves"])]
     stalled = result["stalled"]
     return (
-        f"{connections} clients, 70 % point reads and 30 % single-row updates of a table of {result['megabytes']:,} MB, which moves there"
+        f"{connections} clients, 70 % point reads and 30 % single-row updates of a table of {result['megabytes']:,} MB,"
+        " which moves there"
         f" and back; {result['statements']:,} statements, {result['failures']} failed,"
         f" {abs(result['updates'] - result['updates_found'])} acknowledged updates are lost or doubled."
         f" The {stalled['statements']:,} that met a cut took"
@@ -76,8 +77,10 @@ def catalog(result):
             f"{made['by_commands']:,} by the same commands, sent to the log a hundred in a record, in"
             f" {made['by_commands_seconds']:,.0f} s ({made['by_commands'] / max(made['by_commands_seconds'], 0.1):,.0f}/s)")
     return (
-        f"A catalog of {result['tables']:,} tables: {'; '.join(parts)}; {made['on_shards_seconds']:,.0f} s later all replicas had their"
-        " files. Then new compute nodes, one after another, asked one question after another, in s since each one's process began:\n\n"
+        f"A catalog of {result['tables']:,} tables: {'; '.join(parts)}; {made['on_shards_seconds']:,.0f} s later all"
+        " replicas had their"
+        " files. Then new compute nodes, one after another, asked one question after another, in s since each one's"
+        " process began:\n\n"
         + rows(["", "a client is let in", "a row of a table", "`\\dt` of one table", "all tables counted", "memory, MB"], starts))
 
 

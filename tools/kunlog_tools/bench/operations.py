@@ -11,10 +11,10 @@ import time
 import urllib.request
 from pathlib import Path
 
-from .clusters import find_kunlog
+from kunlog_tools.cluster import quick_start
+
 from .common import Failure, progress, run
 from .postgresql import Database
-from .sharded import quick_start
 from .usage import processes
 
 SETUP = """CREATE TABLE prices (id int PRIMARY KEY, cents int); INSERT INTO prices SELECT g, g FROM generate_series(1, 10000) g;
@@ -26,7 +26,6 @@ STATEMENTS = 8000
 def add_arguments(commands) -> None:
     operations = commands.add_parser("operations", help="the cost of privileges, and the start of nodes")
     operations.add_argument("--rounds", type=int, default=60, help="of reads, for each of two roles (60)")
-    operations.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     operations.add_argument("--scratch", default="/var/tmp", help="where the cluster lives (/var/tmp)")
     operations.set_defaults(run=benchmark)
 
@@ -84,12 +83,11 @@ def seconds_until_ready(data: str, name: str) -> float:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
-    with scratch as name, quick_start(program, name) as (data, port):
-        privileges(data, port, arguments.rounds)
+    with scratch as name, quick_start(arguments.kunlog, name) as cluster:
+        privileges(cluster.data, cluster.port, arguments.rounds)
         # The supervisor delays the start of a node that has lived less than this.
         time.sleep(10)
-        for node in sorted(set(processes(data)) - {"supervisor"}):
-            print(f"{node} is ready after {seconds_until_ready(data, node):.2f} s", flush=True)
+        for node in sorted(set(processes(cluster.data)) - {"supervisor"}):
+            print(f"{node} is ready after {seconds_until_ready(cluster.data, node):.2f} s", flush=True)
             time.sleep(1)

@@ -12,12 +12,11 @@ from functools import partial
 from pathlib import Path
 
 from kunlog_tools import ROOT
+from kunlog_tools.cluster import quick_start
 
 from . import sql_loads, sql_transactions, usage
-from .clusters import find_kunlog
 from .common import Failure, progress, run
 from .postgresql import Database
-from .sharded import quick_start
 
 LIST = Path(ROOT, "tools/hot-functions.txt")
 HEAD = "# Written by `tools/bench order`. The linker puts these functions side by side, and ignores names that no longer exist.\n"
@@ -28,7 +27,6 @@ MINIMUM_SAMPLES = 3
 def add_arguments(commands) -> None:
     parser = commands.add_parser("order", help="writes tools/hot-functions.txt")
     parser.add_argument("--duration", type=int, default=4, help="seconds of each load (4)")
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=write_list, threads=1, protocol="prepared", clients=4)
 
 
@@ -87,12 +85,11 @@ def ordered(samples: list[Counter[tuple[str, str]]]) -> list[str]:
 def write_list(arguments: argparse.Namespace) -> None:
     if not shutil.which("perf"):
         raise Failure("perf is missing: apt-get install linux-perf")
-    program = str(Path(find_kunlog(arguments.kunlog)).resolve())
-    samples = []
-    with tempfile.TemporaryDirectory(prefix="kunlog-order-", dir="/var/tmp") as name, quick_start(program, name) as (data, port):
-        for title, load in loads(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), arguments, Path(name)):
+    program, samples = arguments.kunlog, []
+    with tempfile.TemporaryDirectory(prefix="kunlog-order-", dir="/var/tmp") as name, quick_start(program, name) as cluster:
+        for title, load in loads(cluster.database, arguments, Path(name)):
             progress(f"{title} …")
-            samples.append(sample(load, program, data, Path(name)))
+            samples.append(sample(load, program, cluster.data, Path(name)))
     names = ordered(samples)
     LIST.write_text(HEAD + "".join(f"{name}\n" for name in names))
     print(f"{len(names)} functions. They are moved when the program is linked next.")

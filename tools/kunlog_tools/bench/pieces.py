@@ -6,10 +6,10 @@ import tempfile
 import time
 from pathlib import Path
 
-from .clusters import find_kunlog
+from kunlog_tools.cluster import quick_start
+
 from .common import progress, run
 from .postgresql import Database
-from .sharded import quick_start
 from .usage import processor_seconds
 
 ROWS = 100_000
@@ -24,7 +24,6 @@ def add_arguments(commands) -> None:
     pieces.add_argument("--shards", type=int, default=8, help="(8)")
     pieces.add_argument("--pieces", type=int, default=64, help="(64)")
     pieces.add_argument("--rounds", type=int, default=7, help="(7)")
-    pieces.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     pieces.add_argument("--scratch", default="/var/tmp", help="where the cluster lives (/var/tmp)")
     pieces.set_defaults(run=benchmark)
 
@@ -55,19 +54,18 @@ def microseconds(database: Database, data: str, sql: str, count: int, idle: floa
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
-    with scratch as name, quick_start(program, name) as (data, port):
-        database = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres")
-        run([program, "rebalance", "--automatic", "off", "--data", data])
+    with scratch as name, quick_start(arguments.kunlog, name) as cluster:
+        database, data = cluster.database, cluster.data
+        cluster.run("rebalance", "--automatic", "off")
         for number in range(3, arguments.shards + 1):
             progress(f"adding shard {number} …")
-            run([program, "shard", "add", "--data", data])
+            cluster.run("shard", "add")
         for table in ("whole", "split"):
             database.psql(f"CREATE TABLE {table} (id int PRIMARY KEY, cents int)")
             database.psql(f"INSERT INTO {table} SELECT g, g FROM generate_series(1, {ROWS}) g")
         progress("splitting …")
-        run([program, "table", "split", "split", "--into", str(arguments.pieces), "--spread", "--data", data])
+        cluster.run("table", "split", "split", "--into", str(arguments.pieces), "--spread")
         idle = idle_share(data)
         print(f"{arguments.shards} idle shards use {idle:.1%} of a core", flush=True)
         for kind, (sql, count) in STATEMENTS.items():

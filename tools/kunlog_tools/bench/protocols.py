@@ -5,10 +5,10 @@ import os
 import statistics
 import tempfile
 
-from .clusters import find_kunlog
+from kunlog_tools.cluster import quick_start
+
 from .common import Failure, progress, require_disk
-from .postgresql import Database
-from .sharded import START_BALANCE, Kunlog, MySQLProtocol, one_mariadb, quick_start, spider
+from .sharded import START_BALANCE, Kunlog, MySQLProtocol, one_mariadb, spider
 from .txn import measure
 
 
@@ -17,7 +17,6 @@ def add_arguments(commands):
     mysql.add_argument("--rows", type=int, default=20_000, help="accounts on each shard (20,000)")
     mysql.add_argument("--duration", type=int, default=2, help="seconds per round (2)")
     mysql.add_argument("--rounds", type=int, default=5, help="rounds per side, alternating (5)")
-    mysql.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     mysql.add_argument("--scratch", default="/var/tmp", help="where the servers live, on the disk to be measured (/var/tmp)")
     mysql.set_defaults(run=benchmark)
 
@@ -28,13 +27,11 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog)
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch))
         os.chmod(directory, 0o755)
         require_disk(directory)
-        data, port = stack.enter_context(quick_start(program, directory))
-        kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
+        kunlog = Kunlog(stack.enter_context(quick_start(arguments.kunlog, directory)))
         peers = [kunlog, stack.enter_context(one_mariadb(directory)), stack.enter_context(spider(directory, arguments.rows))]
         for system in peers:
             system.create(arguments.rows)
@@ -43,7 +40,7 @@ def benchmark(arguments):
         print("| Load | MySQL's protocol /s | Over PostgreSQL's protocol | Of each round | Over MariaDB | Over Spider |")
         print("|---|--:|--:|---|--:|--:|")
         expected = 2 * arguments.rows * START_BALANCE
-        systems = [MySQLProtocol(port + 3, "public"), *peers]
+        systems = [MySQLProtocol(kunlog.cluster.port + 3, "public"), *peers]
         for workload, connections in (
                 ("prepared-read", 16), ("prepared-read", 1), ("read", 16), ("prepared-update", 16), ("prepared-update", 1)):
             progress(f"{workload}, {connections} connections …")

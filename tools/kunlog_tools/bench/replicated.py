@@ -8,9 +8,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from kunlog_tools.streams.site import wait_until
-
-from .common import Failure, free_ports, run
+from .common import Failure, free_ports, run, wait_until
 from .postgresql import Database, scratch_postgresql
 
 PGBOUNCER = "/usr/sbin/pgbouncer"

@@ -10,11 +10,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from .clusters import find_kunlog
-from .common import Failure, progress, run
+from kunlog_tools.cluster import Cluster, quick_start
+
+from .common import Failure, progress
 from .libpq import Connection
 from .scaling_loads import APPLICATIONS, Rows, Transaction
-from .sharded import quick_start
 from .usage import processes
 
 COPIES = ("whole", "split")
@@ -29,7 +29,6 @@ def add_arguments(commands) -> None:
     scaling.add_argument("--application", choices=APPLICATIONS, default="tracker", help="(tracker)")
     scaling.add_argument("--shards", type=int, nargs="+", default=[2, 4, 8], help="(2 4 8)")
     scaling.add_argument("--scale", type=float, default=1, help="multiplies the number of transactions (1)")
-    scaling.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     scaling.add_argument("--scratch", default="/var/tmp", help="where the cluster lives (/var/tmp)")
     scaling.set_defaults(run=benchmark)
 
@@ -42,8 +41,8 @@ def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespa
 class Experiment:
     """Two copies of an application in one cluster. One stays on a single shard."""
 
-    def __init__(self, program: str, data: str, port: int, name: str) -> None:
-        self.program, self.data, self.port, self.application = program, data, port, APPLICATIONS[name]
+    def __init__(self, cluster: Cluster, name: str) -> None:
+        self.cluster, self.application = cluster, APPLICATIONS[name]
         self.clients = {copy: [self.connect(copy) for _ in range(CLIENTS_PER_SHARD)] for copy in COPIES}
         self.shards, self.numbers = 2, itertools.count()
         self.idle: Usage = {}
@@ -51,23 +50,20 @@ class Experiment:
         for copy in COPIES:
             for statement in [f"CREATE SCHEMA {copy}", *statements]:
                 self.clients[copy][0].execute(statement)
-        self.command("rebalance", "--automatic", "off")
-
-    def command(self, *words: str) -> None:
-        run([self.program, *words, "--data", self.data])
+        self.cluster.run("rebalance", "--automatic", "off")
 
     def connect(self, copy: str) -> Connection:
-        connection = Connection(self.port)
+        connection = Connection(self.cluster.port)
         connection.execute(f"SET search_path = {copy}")
         return connection
 
     def grow(self, shards: int) -> None:
         progress(f"splitting over {shards} shards …")
         for _ in range(self.shards, shards):
-            self.command("shard", "add")
+            self.cluster.run("shard", "add")
         self.shards = shards
         for table in self.application.large_tables:
-            self.command("table", "split", f"split.{table}", "--into", str(shards), "--spread")
+            self.cluster.run("table", "split", f"split.{table}", "--into", str(shards), "--spread")
         self.clients["split"] += [self.connect("split") for _ in range(len(self.clients["split"]), CLIENTS_PER_SHARD * shards)]
         readings = []
         for _ in range(8):
@@ -78,12 +74,12 @@ class Experiment:
 
     def processor_seconds(self) -> Usage:
         """By Linux's clock for each process, because /proc counts only hundredths."""
-        pids = {node: int(folder.name) for node, folder in processes(self.data).items() if node.startswith("storage")}
+        pids = {node: int(folder.name) for node, folder in processes(self.cluster.data).items() if node.startswith("storage")}
         return {node: time.clock_gettime(~pid << 3 | 2) for node, pid in pids.items()}
 
     def usage(self) -> Usage:
         # Where `quick_start` puts the metrics of the first compute node.
-        server = http.client.HTTPConnection("127.0.0.1", self.port - 8)
+        server = http.client.HTTPConnection("127.0.0.1", self.cluster.port - 8)
         server.request("GET", "/metrics")
         text = server.getresponse().read().decode()
         server.close()
@@ -119,7 +115,7 @@ class Experiment:
             first, *others = (sorted(self.clients[copy][0].execute(query)) for copy in COPIES for query in pair)
             if any(rows != first for rows in others):
                 raise Failure(f"these differ from each other, or between the copies: {'; '.join(pair)}")
-        self.command("shard", "verify")
+        self.cluster.run("shard", "verify")
         print(f"Equal answers; shard verify and all consistency conditions ({len(self.application.conditions)}) pass.", flush=True)
 
 
@@ -131,10 +127,9 @@ def print_row(name: str, whole: Usage, split: Usage) -> None:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    program = find_kunlog(arguments.kunlog)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
-    with scratch as name, quick_start(program, name, loops=1) as (data, port):
-        experiment = Experiment(program, data, port, arguments.application)
+    with scratch as name, quick_start(arguments.kunlog, name, loops=1) as cluster:
+        experiment = Experiment(cluster, arguments.application)
         application = experiment.application
         for shards in arguments.shards:
             experiment.grow(shards)

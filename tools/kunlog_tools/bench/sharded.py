@@ -1,8 +1,7 @@
-"""The systems of `tools/bench txn`, each started and ended by it: a quick start of Kunlog, MariaDB with Spider over two
-servers, one PostgreSQL. All on loopback, all with settings that keep what was acknowledged."""
+"""The systems of `tools/bench txn`: a quick start of Kunlog, MariaDB with Spider over two servers, one PostgreSQL. All on
+loopback, all with settings that keep what was acknowledged."""
 
 import contextlib
-import json
 import os
 import pwd
 import shutil
@@ -11,8 +10,9 @@ import subprocess
 import tempfile
 import time
 
-from .clusters import end_with_parent
-from .common import Failure, consecutive_ports, free_ports, progress, run
+from kunlog_tools.cluster import Cluster
+
+from .common import Failure, end_with_parent, free_ports, progress, run
 from .libpq import Connection
 
 START_BALANCE = 1000
@@ -77,9 +77,9 @@ class PostgreSQL(PostgresProtocol):
 class Kunlog(PostgresProtocol):
     name, title = "kunlog", "Kunlog (two shards, three replicas each)"
 
-    def __init__(self, database, program, data):
-        super().__init__(database)
-        self.program, self.data = program, data
+    def __init__(self, cluster: Cluster) -> None:
+        super().__init__(cluster.database)
+        self.cluster = cluster
 
     def create(self, rows):
         self.query("CREATE TABLE accounts (id bigint PRIMARY KEY, balance bigint NOT NULL, filler text) PARTITION BY RANGE (id)")
@@ -88,14 +88,6 @@ class Kunlog(PostgresProtocol):
                 f"CREATE TABLE accounts_{shard} PARTITION OF accounts FOR VALUES FROM ({(shard - 1) * rows + 1})"
                 f" TO ({shard * rows + 1}) WITH (shard = {shard})")
         self.fill(rows)
-
-    def processes(self):
-        return json.loads(run([self.program, "quickstart", "status", "--data", self.data, "--json"]))["processes"]
-
-    def pid(self, name):
-        """Of a process that runs; else None."""
-        return next(
-            (one["pid"] for one in self.processes() if one["name"] == name and one["state"] == "running"), None)
 
 
 class MySQLProtocol(System):
@@ -122,28 +114,6 @@ class MySQLProtocol(System):
 
 class Spider(MySQLProtocol):
     name, title = "spider", "MariaDB Spider (two servers)"
-
-
-# Kunlog.
-
-@contextlib.contextmanager
-def quick_start(program, directory, loops=None, tolerates_stalls=False):
-    """A quick start of its own: 3 meta, 2 x 3 storage, 3 compute nodes, a manager. The first compute node's port.
-
-    With `tolerates_stalls`, a busy machine causes no failover.
-    """
-    options = ["--compute-loops", str(loops)] if loops else []
-    options += ["--failover-timeout-ms", "3000"] if tolerates_stalls else []
-    first, data = consecutive_ports(40), os.path.join(directory, "kunlog")
-    progress("starting Kunlog …")
-    try:
-        run([
-            program, "quickstart", "start", "--data", data, "--detach", "--node-port", str(first), "--metrics-port",
-            str(first + 13), "--postgres-port", str(first + 30), *options], timeout=120)
-        yield data, first + 30
-    finally:
-        with contextlib.suppress(Failure):
-            run([program, "quickstart", "stop", "--data", data], timeout=60)
 
 
 # MariaDB.

@@ -12,12 +12,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from kunlog_tools.cluster import quick_start
+
 from . import sql_failover, sql_loads, sql_transactions, usage
-from .clusters import find_kunlog
 from .common import Failure, command_line, machine, now, progress
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .replicated import replicated_postgresql
-from .sharded import quick_start
 
 LOADS = ["idle", *sql_loads.STATEMENTS, "transfer", "sysbench", "copy", *sql_loads.SCANS, "routines", "failover"]
 PEERS = {"replicated": replicated_postgresql, "postgresql": scratch_postgresql}
@@ -104,8 +104,8 @@ def main(arguments: argparse.Namespace) -> None:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch))
         data, port = None, arguments.port or 5401
         if not arguments.port and not arguments.host:
-            program = find_kunlog(arguments.kunlog)
-            data, port = stack.enter_context(quick_start(program, directory))
+            cluster = stack.enter_context(quick_start(arguments.kunlog, directory))
+            data, port = cluster.data, cluster.port
             if "idle" in arguments.loads:
                 document["idle"] = at_rest(data, 2 * arguments.duration)
             if "failover" in arguments.loads:
@@ -158,7 +158,6 @@ def add_arguments(commands: Any) -> None:
     sql.add_argument("--tpcc", metavar="FOLDER", help="a checkout of Percona's sysbench-tpcc, to run that too")
     sql.add_argument("--short", action="store_true", help="one short round of each load")
     sql.add_argument("--loads", type=lambda text: text.split(","), default=LOADS, help=f"some of {','.join(LOADS)}")
-    sql.add_argument("--kunlog", help="the program to start (.build/release/kunlog)")
     sql.add_argument("--host", help="a compute node that runs, instead (127.0.0.1)")
     sql.add_argument("--port", type=int, help="its PostgreSQL port (5401)")
     sql.add_argument("--user", default="abc")

@@ -1,7 +1,6 @@
 """tools/bench streams: imports beside COPY and mysqldump; the delay of a change stream, and what it costs writers."""
 
 import argparse
-import json
 import os
 import re
 import subprocess
@@ -13,10 +12,9 @@ from functools import partial
 from pathlib import Path
 from statistics import median
 
-from kunlog_tools.streams.site import Site, other_database, query, wait_until
+from kunlog_tools.streams.site import Site, other_database, query
 
-from .clusters import find_kunlog
-from .common import Failure, percentile, progress, run
+from .common import Failure, percentile, progress, run, wait_until
 from .postgresql import Database, newest_postgresql
 from .sharded import MariaDBServer
 
@@ -33,7 +31,6 @@ def add_arguments(commands) -> None:
     parser.add_argument("--seconds", type=int, default=10, help="of each load (10)")
     parser.add_argument("--tables", type=int, default=1000, help="of the cutover (1000)")
     parser.add_argument("--only", choices=PARTS)
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.set_defaults(run=benchmark)
 
 
@@ -51,7 +48,7 @@ def timed(action: Callable[[], object]) -> float:
 def peak_megabytes(site: Site) -> dict[str, int]:
     """The most that a process of each role has had since the last call."""
     peaks: dict[str, int] = {}
-    for process in json.loads(site.kunlog("quickstart", "status", "--json"))["processes"]:
+    for process in site.processes().values():
         role, folder = process["name"].split("-")[0], Path(f"/proc/{process['pid']}")
         peaks[role] = max(peaks.get(role, 0), int(re.findall(r"VmHWM:\s*(\d+)", (folder / "status").read_text())[0]) // 1000)
         (folder / "clear_refs").write_text("5")
@@ -71,26 +68,26 @@ def snapshots(site: Site, megabytes: int) -> None:
     source.psql("VACUUM")
     source.psql("CHECKPOINT")
     source.psql(f"\\copy t0 TO {file}")
-    site.kunlog("rebalance", "--automatic", "off")
+    site.run("rebalance", "--automatic", "off")
     print("| Load | Time | MB/s | Of COPY's rate | Largest process |\n|---|--:|--:|--:|---|")
 
     def report(name: str, seconds: float, shows_memory: bool = True) -> None:
         role, peak = max(peak_megabytes(site).items(), key=lambda pair: pair[1])
         memory = f"{peak} MB ({role})" if shows_memory else ""
         print(f"| {name} | {seconds:.0f} s | {megabytes / seconds:.1f} | {own / seconds:.2f} | {memory} |", flush=True)
-    site.cluster.psql("; ".join(TABLE.format(table) for table in TABLES))
-    own = timed(lambda: [site.cluster.psql(f"\\copy {table} FROM {file}") for table in TABLES])
+    site.database.psql("; ".join(TABLE.format(table) for table in TABLES))
+    own = timed(lambda: [site.database.psql(f"\\copy {table} FROM {file}") for table in TABLES])
     report("Kunlog's COPY", own)
-    site.cluster.psql(f"DROP TABLE {', '.join(TABLES)}")
+    site.database.psql(f"DROP TABLE {', '.join(TABLES)}")
     for name, scheme, port in (("PostgreSQL", "postgresql", source.port), ("MariaDB", "mysql", site.mariadb.port)):
         began = time.monotonic()
         site.start_import(f"{scheme}://abc@127.0.0.1:{port}/big", "--name", scheme, "--no-wait")
         while (state := site.state(scheme))["state"] in ("planned", "copying") and not state["is_paused"]:
             time.sleep(0.5)
         seconds = time.monotonic() - began
-        progress(f"the checksums have taken {timed(lambda: site.kunlog('import', 'watch', scheme)):.0f} s")  # noqa: B023
+        progress(f"the checksums have taken {timed(lambda: site.run('import', 'watch', scheme)):.0f} s")  # noqa: B023
         report(f"an import from {name}", seconds)
-        site.kunlog("import", "abort", scheme)
+        site.run("import", "abort", scheme)
     other = MariaDBServer(str(site.folder), "other", "127.0.0.1", lambda _: [])
     site.callback(other.stop)
     other.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc; CREATE DATABASE big")
@@ -106,16 +103,16 @@ def catching_up(site: Site, seconds: int) -> None:
         "--mysql-password=abc", "--tables=4", "--table-size=100000", "--threads=8", f"--time={seconds}"]
     run([*sysbench, "prepare"])
     site.start_import(f"mysql://abc@127.0.0.1:{site.mariadb.port}/sbtest")
-    site.kunlog("import", "pause", "sbtest")
+    site.run("import", "pause", "sbtest")
     count = int(re.findall(r"transactions:\s*(\d+)", run([*sysbench, "run"]))[0])
     query(site.mariadb.port, "sbtest", "INSERT INTO sbtest1 (id) VALUES (-1)")
-    site.kunlog("import", "resume", "sbtest")
+    site.run("import", "resume", "sbtest")
     # The server waits, because a new client for each question would take a quarter of the processors.
-    needed = timed(lambda: site.cluster.psql("""
+    needed = timed(lambda: site.database.psql("""
         SET statement_timeout = '600s';
         DO $$BEGIN WHILE NOT EXISTS (SELECT FROM sbtest.sbtest1 WHERE id = -1) LOOP PERFORM pg_sleep(0.05); END LOOP; END$$"""))
     print(f"transactions a second: {count / seconds:.0f} made, {count / needed:.0f} applied: {seconds / needed:.2f} times")
-    site.kunlog("import", "abort", "sbtest")
+    site.run("import", "abort", "sbtest")
 
 
 def cutover(site: Site, count: int) -> None:
@@ -136,9 +133,9 @@ def cutover(site: Site, count: int) -> None:
             print(f"| {name} | `{request}` | {seconds:.0f} s | {site.state(database)['stop_milliseconds']} ms |", flush=True)
     print("| Source | Command | Time, with the proof | Writes stopped |\n|---|---|--:|--:|")
     site.postgresql.psql("CREATE DATABASE sequences")
-    source, target = other_database(site.postgresql, "sequences"), other_database(site.cluster, "sequences")
+    source, target = other_database(site.postgresql, "sequences"), other_database(site.database, "sequences")
     measure("PostgreSQL", source.psql, target.psql, f"postgresql://abc@127.0.0.1:{source.port}/sequences")
-    site.cluster.psql("DROP DATABASE sequences WITH (FORCE)")
+    site.database.psql("DROP DATABASE sequences WITH (FORCE)")
     site.mariadb.query("CREATE DATABASE counters")
     port = site.mariadb.port
     url = f"mysql://abc@127.0.0.1:{port}/counters"
@@ -174,7 +171,7 @@ def subscribed(database: Database, delays: list[float] | None = None) -> Iterato
 
 
 def subscriber(site: Site, seconds: int) -> None:
-    cluster, script = site.cluster, site.folder / "update.sql"
+    cluster, script = site.database, site.folder / "update.sql"
     for shard in (1, 2):
         cluster.psql(
             f"CREATE TABLE s{shard} (id int PRIMARY KEY, stamp text, filler text) WITH (shard = {shard}); "
@@ -201,7 +198,7 @@ def subscriber(site: Site, seconds: int) -> None:
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    with Site(find_kunlog(arguments.kunlog), 0) as site:
+    with Site(arguments.kunlog, 0) as site:
         if arguments.only in (None, "subscriber"):
             subscriber(site, arguments.seconds)
         if arguments.only in (None, "catching-up"):

@@ -1,5 +1,6 @@
 """tools/bench txn: reads and transactions over two shards, beside MariaDB Spider and one PostgreSQL."""
 
+import argparse
 import contextlib
 import json
 import os
@@ -11,12 +12,25 @@ import subprocess
 import tempfile
 import time
 
+from kunlog_tools.cluster import quick_start
+
 from . import txn_report
-from .clusters import end_with_parent, find_kunlog
-from .common import Failure, check_choices, command_line, machine, now, percentile, progress, require_disk, run
+from .common import (
+    Failure,
+    check_choices,
+    command_line,
+    end_with_parent,
+    machine,
+    now,
+    percentile,
+    progress,
+    require_disk,
+    run,
+    wait_until,
+)
 from .libpq import Connection
-from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .sharded import START_BALANCE, Kunlog, PostgreSQL, quick_start, require_mariadb, spider
+from .postgresql import newest_postgresql, scratch_postgresql
+from .sharded import START_BALANCE, Kunlog, PostgreSQL, require_mariadb, spider
 from .watch import commit
 
 SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "txn.lua")
@@ -43,7 +57,6 @@ def add_arguments(commands):
     txn.add_argument("--rounds", type=int, default=3, help="rounds per side, alternating (3)")
     txn.add_argument("--commits", type=int, default=1000, help="commits whose visibility is looked at (1,000)")
     txn.add_argument("--kills", type=int, default=10, help="compute nodes that are killed amid transfers (10)")
-    txn.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     txn.add_argument("--postgresql-binaries", help="directory of initdb and postgres (the newest installed)")
     txn.add_argument("--scratch", default="/var/tmp", help="where the servers live, on the disk to be measured (/var/tmp)")
     txn.add_argument("--report", help="also put the tables into this Markdown file")
@@ -65,7 +78,6 @@ def check_arguments(parser, arguments):
 
 
 def benchmark(arguments):
-    program = find_kunlog(arguments.kunlog)
     for needed, package in (("sysbench", "sysbench"), ("psql", "postgresql-client")):
         if not shutil.which(needed):
             raise Failure(f"{needed} is missing: apt-get install {package}")
@@ -81,8 +93,7 @@ def benchmark(arguments):
             "machine": machine() | {"file_system": require_disk(directory)}, "load_average": os.getloadavg()[0],
             "rows": arguments.rows, "duration": arguments.duration, "rounds": arguments.rounds,
             "client": run(["sysbench", "--version"]).strip()}
-        data, port = stack.enter_context(quick_start(program, directory))
-        kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
+        kunlog = Kunlog(stack.enter_context(quick_start(arguments.kunlog, directory)))
         systems = [kunlog]
         if "load" in sections and "mariadb-spider" in peers:
             systems.append(stack.enter_context(spider(directory, arguments.rows)))
@@ -96,9 +107,9 @@ def benchmark(arguments):
         if "load" in sections:
             document["loads"] = loads(arguments, systems)
         if "visible" in sections:
-            document["visible"] = visible(arguments, port)
+            document["visible"] = visible(arguments, kunlog.cluster.port)
         if "doubt" in sections:
-            document["doubt"] = doubt(arguments, kunlog, port)
+            document["doubt"] = doubt(arguments, kunlog, kunlog.cluster.port)
     if arguments.report:
         txn_report.write(document, arguments.report)
     print(json.dumps(document, indent=1) if arguments.json else txn_report.table(document))
@@ -235,8 +246,8 @@ def doubt(arguments, kunlog, port):
         "milliseconds": figures(longest) if longest else None}
 
 
-def kill_amid_transfers(arguments, kunlog, watcher):
-    pid = kunlog.pid("compute-1")
+def kill_amid_transfers(arguments: argparse.Namespace, kunlog: Kunlog, watcher: Connection) -> dict[str, float]:
+    (pid,) = kunlog.cluster.pids_of("compute-1")
     load = subprocess.Popen(
         sysbench(kunlog, "two-shards", 16, 60, arguments.rows), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL, preexec_fn=end_with_parent)
@@ -246,7 +257,7 @@ def kill_amid_transfers(arguments, kunlog, watcher):
         killed = time.monotonic()
         # Names of transactions that are prepared at a shard and whose decision no shard has.
         look = "SELECT gtid FROM kunlog.transactions WHERE state = 'prepared'"
-        seen, last = set(), 0.0
+        seen, last = set[str](), 0.0
         while True:
             prepared = {row[0] for row in watcher.execute(look)}
             elapsed = (time.monotonic() - killed) * 1000
@@ -260,10 +271,10 @@ def kill_amid_transfers(arguments, kunlog, watcher):
     finally:
         load.kill()
         load.wait()
-    deadline = time.monotonic() + 30
-    while kunlog.pid("compute-1") in (None, pid):
-        if time.monotonic() > deadline:
-            raise Failure("the compute node was not started again")
-        time.sleep(0.2)
+
+    def is_back() -> bool:
+        node = kunlog.cluster.processes()["compute-1"]
+        return node["state"] == "running" and node["pid"] != pid
+    wait_until("the compute node is started again", is_back, 30)
     time.sleep(1)
     return {"in_doubt": len(seen), "milliseconds": round(elapsed if seen else last, 1)}

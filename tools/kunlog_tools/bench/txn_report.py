@@ -59,13 +59,15 @@ def visible(result):
         for key, label in (("after", "from the answer to COMMIT"), ("quiet", "the same read, nothing under way"))]
     return (
         f"After each of {result['commits']:,} commits over two shards, another compute node reads both accounts at once;"
-        f" {result['stale']} of these reads did not show the new balances:\n\n" + rows(["until the read is answered", "p50 ms", "p99 ms", "maximum ms"], body))
+        f" {result['stale']} of these reads did not show the new balances:\n\n"
+        + rows(["until the read is answered", "p50 ms", "p99 ms", "maximum ms"], body))
 
 
 def doubt(result):
     waited = result["milliseconds"]
     text = (
-        f"A compute node was killed {result['kills']} times amid transfers of 16 connections; {result['with_transactions_in_doubt']}"
+        f"A compute node was killed {result['kills']} times amid transfers of 16 connections;"
+        f" {result['with_transactions_in_doubt']}"
         " times a shard held something prepared and undecided.")
     if waited is None:
         return text

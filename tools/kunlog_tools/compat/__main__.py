@@ -22,10 +22,10 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
-from kunlog_tools.bench.sharded import quick_start
+from kunlog_tools.cluster import quick_start
+from kunlog_tools.program import add_kunlog_option, find_kunlog
 
 from . import mariadb_suite, mysql
 from .comparison import KINDS, failure
@@ -90,7 +90,7 @@ def systems(arguments: argparse.Namespace) -> Iterator[tuple[Connection, Connect
         port = arguments.port
         if port is None:
             program = find_kunlog(arguments.kunlog)
-            port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True))[1]
+            port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True)).port
         oracle = stack.enter_context(
             scratch_postgresql(newest_postgresql(None), arguments.scratch, ["-c", "fsync=off"])
         )
@@ -121,7 +121,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--seconds", type=float, default=3600, help="no new generated statement after so long")
     parser.add_argument("--layouts", default=",".join(LAYOUTS), help="how Kunlog's tables lie (%(default)s)")
     parser.add_argument("--port", type=int, help="a compute node that runs; its user's tables are dropped")
-    parser.add_argument("--kunlog", help="the program to start (.build/release/kunlog)")
+    add_kunlog_option(parser)
     parser.add_argument("--scratch", default="/var/tmp", help="where the scratch PostgreSQL lies (/var/tmp)")
     parser.add_argument("--json", metavar="FILE", help="writes each difference there, one a line")
     arguments = parser.parse_args()

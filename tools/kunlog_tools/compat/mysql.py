@@ -13,8 +13,9 @@ from typing import Any
 import mysql.connector
 
 from kunlog_tools import ROOT
-from kunlog_tools.bench.clusters import find_kunlog
-from kunlog_tools.bench.sharded import MariaDBServer, quick_start, require_mariadb
+from kunlog_tools.bench.sharded import MariaDBServer, require_mariadb
+from kunlog_tools.cluster import quick_start
+from kunlog_tools.program import find_kunlog
 
 TABLES = ROOT / "Tests/SQLTests/Files/mysql/dump.sql"
 # Kunlog's defaults, which differ from MariaDB's in zero dates.
@@ -58,7 +59,7 @@ def ports(arguments: argparse.Namespace) -> Iterator[tuple[int, int]]:
         if port is None:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=arguments.scratch))
             program = find_kunlog(arguments.kunlog)
-            port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True))[1] + 3
+            port = stack.enter_context(quick_start(program, directory, loops=2, tolerates_stalls=True)).port + 3
         yield mariadb, port
 
 

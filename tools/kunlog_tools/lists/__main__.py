@@ -12,12 +12,12 @@ from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
 from kunlog_tools import ROOT
-from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
-from kunlog_tools.bench.sharded import quick_start
+from kunlog_tools.cluster import quick_start
 from kunlog_tools.compat.mysql import scratch_mariadb
 from kunlog_tools.lives.servers import MySQLServer, PostgreSQLServer
+from kunlog_tools.program import add_kunlog_option, find_kunlog
 
 from . import mariadb, postgresql
 from .page import Results, page, shares
@@ -47,7 +47,7 @@ def servers(server: str, port: int, names: str) -> Iterator[Trials]:
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tools/check-lists", description=__doc__)
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    add_kunlog_option(parser)
     parser.add_argument("--verbose", action="store_true", help="show each entry that does not work, not only the failures")
     parser.add_argument("--dialect", choices=[server.lower() for server in LISTS], help="try only this server's lists")
     parser.add_argument("--only", nargs="+", choices=list(mariadb.LISTS), help="try only these lists")
@@ -76,9 +76,9 @@ def main() -> int:
     results: Results = {}
     with (
         tempfile.TemporaryDirectory(prefix="kunlog-lists-", dir=SCRATCH) as directory,
-        quick_start(find_kunlog(arguments.kunlog), directory, loops=1, tolerates_stalls=True) as (_, port)
+        quick_start(find_kunlog(arguments.kunlog), directory, loops=1, tolerates_stalls=True) as cluster
     ):
-        for server, name, entry in entries(arguments, port):
+        for server, name, entry in entries(arguments, cluster.port):
             results.setdefault((server, name), []).append(entry)
             if entry.verdict in FAILURES or arguments.verbose and entry.verdict is not Verdict.WORKS:
                 print(f"{entry.verdict.name} {server} {name}, {entry.name}: {entry.detail}", flush=True)

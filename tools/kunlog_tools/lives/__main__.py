@@ -14,13 +14,12 @@ import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from kunlog_tools import ROOT
-from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure, progress
 from kunlog_tools.bench.postgresql import newest_postgresql, scratch_postgresql
-from kunlog_tools.bench.sharded import quick_start
+from kunlog_tools.cluster import Cluster, quick_start
 from kunlog_tools.compat.connection import Lost
 from kunlog_tools.compat.mysql import scratch_mariadb
+from kunlog_tools.program import add_kunlog_option, find_kunlog
 from kunlog_tools.streams.site import Site
 
 from . import replication
@@ -30,7 +29,7 @@ from .seeds import GRAPH_EVERY, life_of
 from .servers import MySQLServer, PostgreSQLServer, Server
 from .shrink import Shrinker
 from .splits import Splitter
-from .stages import STAGES, Cluster, Stages
+from .stages import STAGES, Stages
 from .steps import Step, parse_script, script_text
 from .under_import import ImportedLife
 from .under_subscriber import SubscribedLife
@@ -56,7 +55,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--stages", metavar="NAME,…", help=f"after each batch: {', '.join(STAGES)} (all); or none")
     parser.add_argument("--findings", type=int, default=1, metavar="N", help="stops after so many (%(default)s)")
     parser.add_argument("--shrink-seconds", type=float, default=120, help="for each finding (%(default)s)")
-    parser.add_argument("--kunlog", default=str(ROOT / ".build/release/kunlog"), help="the program (.build/release/kunlog)")
+    add_kunlog_option(parser)
     parser.add_argument("--port", type=int, help="of a running compute node, for the dialect's protocol")
     parser.add_argument("--data", help="with --port: the quick start's directory; without it, the only stage is the dump")
     parser.add_argument("--reference-port", type=int, help="of a running PostgreSQL or MariaDB with the user and password abc")
@@ -87,28 +86,29 @@ def parse() -> argparse.Namespace:
 @contextlib.contextmanager
 def servers(given: argparse.Namespace) -> Iterator[tuple[Pair, Cluster | None]]:
     with contextlib.ExitStack() as stack:
-        port, data, reference_port = given.port, given.data, given.reference_port
+        port, reference_port = given.port, given.reference_port
         if not reference_port and given.mysql:
             reference_port = stack.enter_context(scratch_mariadb(given.scratch))
         elif not reference_port:
             scratch = scratch_postgresql(newest_postgresql(None), given.scratch, ["-c", "fsync=off", "-c", "wal_level=logical"])
             reference_port = stack.enter_context(scratch).port
         loops = 1 if given.mysql else 2
+        cluster = Cluster(find_kunlog(given.kunlog), given.data, loops) if given.data else None
         if not port:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-lives-", dir=given.scratch))
             program, fails_over = find_kunlog(given.kunlog), given.cut_leaders or "failovers" in given.stages
-            data, port = stack.enter_context(quick_start(program, directory, loops, tolerates_stalls=not fails_over))
-            port += 3 if given.mysql else 0
+            cluster = stack.enter_context(quick_start(program, directory, loops, tolerates_stalls=not fails_over))
+            port = cluster.port + (3 if given.mysql else 0)
         pair: tuple[Server, Server]
         if given.mysql:
             # One loop of one compute node: each has its own range of AUTO_INCREMENT values.
             pair = MySQLServer("MariaDB", [reference_port]), MySQLServer("Kunlog", [port])
         else:
-            ports = [port, port + 1] if data else [port]
+            ports = [port, port + 1] if cluster else [port]
             pair = PostgreSQLServer("PostgreSQL", [reference_port]), PostgreSQLServer("Kunlog", ports)
         for server in pair:
             stack.callback(server.close)
-        yield Pair(*pair), Cluster(find_kunlog(given.kunlog), data, loops) if data else None
+        yield Pair(*pair), cluster
 
 
 def chosen_seeds(given: argparse.Namespace) -> Iterator[int]:
@@ -184,13 +184,15 @@ class Check:
             for run in runs:
                 self.pair.kunlog.drop(run.schema)
             if any(run.finding and run.finding.is_fatal for run in runs) and self.cluster:
-                self.cluster.command("cluster", "status")
+                self.cluster.run("cluster", "status")
         except (Failure, Lost):
             if self.given.port or not self.cluster:
                 raise
             progress("the cluster has stopped serving; starting a new one …")
             self.pair.kunlog.close()
-            port = self.cluster.renew()
+            self.cluster.stop()
+            self.cluster.start(*self.cluster.fresh_options())
+            port = self.cluster.port
             self.pair.kunlog.ports = [port + 3] if self.given.mysql else [port, port + 1]
             while self.batch:
                 self.pair.reference.drop(self.batch.popitem()[1].schema)

@@ -11,11 +11,9 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
-from kunlog_tools.bench.common import Failure, progress, run
+from kunlog_tools.bench.common import Failure, progress, run, wait_until
+from kunlog_tools.cluster import Cluster
 from kunlog_tools.sessions.machines import ENVIRONMENT, isolate
-from kunlog_tools.streams.site import wait_until
-
-from .stages import Cluster
 
 ADMIT_EVERY_SECONDS = 0.1
 # A line of `ss`: the local port, the peer's port and the process.
@@ -46,8 +44,8 @@ class Network:
     @contextlib.contextmanager
     def partition(self, cluster: Cluster, is_full: bool) -> Iterator[None]:
         """Fails unless each shard elects another leader. If it is not full, compute nodes still reach the former leaders."""
-        leaders = cluster.leader_pids()
-        nodes = cluster.document("quickstart", "status")["processes"]
+        leaders = cluster.pids_of(*cluster.await_leaders())
+        nodes = cluster.processes().values()
         names = {node["ports"]["grpc"]: node["name"] for node in nodes if node.get("pid") in leaders}
         peers = {node.get("pid") for node in nodes if node["role"] != "compute"}
 
@@ -55,7 +53,7 @@ class Network:
             return pid in leaders or (port in names and (is_full or pid in peers))
 
         def has_new_leaders() -> bool:
-            shards = cluster.document("cluster", "status")["shards"]
+            shards = cluster.status()["shards"]
             return all(shard.get("leader") not in (None, *names.values()) for shard in shards)
 
         text = f"{' and '.join(names.values())} are cut off from all {'nodes' if is_full else 'but the compute nodes'}"
@@ -68,10 +66,10 @@ class Network:
 
     def _rejoin(self, cluster: Cluster, former: str) -> None:
         """A node is "up" before its links recover. Leadership transfers show that it has caught up and reaches each replica."""
-        shard = next(shard for shard in cluster.document("cluster", "status")["shards"] if former in shard["replicas"])
+        shard = next(shard for shard in cluster.status()["shards"] if former in shard["replicas"])
         for other in sorted(set(shard["replicas"]) - {former}):
             for name in (former, other):
-                transfer = partial(cluster.command, "shard", "transfer", str(shard["id"]), "--to", name)
+                transfer = partial(cluster.run, "shard", "transfer", str(shard["id"]), "--to", name)
                 wait_until(f"{name} takes the lead after the partition", transfer)
 
     @contextlib.contextmanager

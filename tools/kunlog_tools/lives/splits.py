@@ -3,10 +3,10 @@
 import contextlib
 
 from kunlog_tools.bench.common import Failure
+from kunlog_tools.cluster import Cluster
 
 from .network import Network
 from .pair import Pair, Run
-from .stages import Cluster
 
 
 class Splitter:
@@ -38,10 +38,10 @@ class Splitter:
 
     def split(self, table: str) -> None:
         try:
-            self.cluster.command("table", "split", table, "--into", "2", "--spread")
+            self.cluster.run("table", "split", table, "--into", "2", "--spread")
         except Failure as failure:
             if "cannot be split" in str(failure):
                 return
             raise
-        shown = self.cluster.command("table", "show", table)
+        shown = self.cluster.run("table", "show", table)
         self.pair.counts.update({"split tables": 1, "global indexes": shown.count("readable")})

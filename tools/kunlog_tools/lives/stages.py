@@ -1,17 +1,13 @@
 """What a batch of lives must survive: other replicas as leaders, failovers, a restart, a move, a restore and a dump."""
 
 import contextlib
-import json
-import os
-import signal
 import tempfile
 from collections.abc import Callable, Generator
-from typing import Any
 
-from kunlog_tools.bench.common import Failure, consecutive_ports, run
+from kunlog_tools.bench.common import Failure, consecutive_ports
+from kunlog_tools.cluster import Cluster
 from kunlog_tools.compat.comparison import Difference
 from kunlog_tools.compat.connection import Answer
-from kunlog_tools.streams.site import wait_until
 
 from .exclusions import MAY_KEEP_NULL, loadable
 from .pair import Finding, Pair, Run
@@ -22,44 +18,6 @@ from .steps import Step, tokens
 PROBES = 2
 # Says when the rows are compared.
 Moments = Generator[str, None, None]
-
-
-class Cluster:
-    """A quick start, as its operator sees it."""
-
-    def __init__(self, program: str, data: str, loops: int) -> None:
-        self.program, self.data, self.loops = program, data, loops
-
-    def command(self, *arguments: str) -> str:
-        return run([self.program, *arguments, "--data", self.data], timeout=600)
-
-    def document(self, *arguments: str) -> Any:
-        return json.loads(self.command(*arguments, "--json"))
-
-    def start(self, *options: str) -> None:
-        self.command("quickstart", "start", "--detach", "--compute-loops", str(self.loops), *options)
-
-    def stop(self) -> None:
-        self.command("quickstart", "stop")
-
-    def leader_pids(self) -> list[int]:
-        """Those of the shards' leaders, once all nodes are healthy."""
-        shards: list[dict[str, Any]] = []
-
-        def is_healthy() -> bool:
-            shards[:] = self.document("cluster", "status")["shards"]
-            return all(shard.get("leader") for shard in shards)
-
-        wait_until("the cluster is healthy", is_healthy, 120)
-        pids = {one["name"]: one.get("pid") for one in self.document("quickstart", "status")["processes"]}
-        return [pids[shard["leader"]] for shard in shards]
-
-    def renew(self) -> int:
-        """Erases the data and starts again. Returns the first port of PostgreSQL's protocol."""
-        self.stop()
-        first = consecutive_ports(40)
-        self.start("--fresh", "--node-port", str(first), "--metrics-port", str(first + 13), "--postgres-port", str(first + 30))
-        return first + 30
 
 
 class Stages:
@@ -111,29 +69,25 @@ class Stages:
         return self.cluster
 
     def checksums(self, _: list[str]) -> Moments:
-        self.operator().command("shard", "verify")
+        self.operator().run("shard", "verify")
         yield from ()
 
     def replicas(self, _: list[str]) -> Moments:
         cluster = self.operator()
-        names = [one["name"] for one in cluster.document("quickstart", "status")["processes"] if one["role"] == "storage"]
+        names = [name for name, one in cluster.processes().items() if one["role"] == "storage"]
         for number in sorted({name.split("-")[2] for name in names}):
             leaders = [name for name in names if name.split("-")[2] == number]
             for name in leaders:
-                cluster.command("shard", "transfer", name.split("-")[1], "--to", name)
+                cluster.run("shard", "transfer", name.split("-")[1], "--to", name)
             yield f"with the leaders {' and '.join(leaders)}"
 
     def failovers(self, _: list[str]) -> Moments:
         cluster = self.operator()
-        for pid in cluster.leader_pids():
-            os.kill(pid, signal.SIGKILL)
+        cluster.kill(*cluster.await_leaders())
         yield "after the leaders were killed"
-        with contextlib.ExitStack() as paused:
-            for pid in cluster.leader_pids():
-                os.kill(pid, signal.SIGSTOP)
-                paused.callback(os.kill, pid, signal.SIGCONT)
+        with cluster.paused(*cluster.await_leaders()):
             yield "while the former leaders are paused"
-        cluster.leader_pids()
+        cluster.await_leaders()
         yield "after the former leaders have returned"
 
     def restart(self, _: list[str]) -> Moments:
@@ -150,7 +104,7 @@ class Stages:
             if table["name"].split(".")[-2] in schemas and len(table["shards"]) == 1 and "partitioned" not in table["kind"]]
         for source, target in ((1, 2), (2, 1)):
             if identifiers := [str(table["id"]) for table in tables if table["shards"] == [source]]:
-                cluster.command("table", "move", *identifiers, "--to", str(target))
+                cluster.run("table", "move", *identifiers, "--to", str(target))
         yield "after a move to the other shard"
 
     def restore(self, _: list[str]) -> Moments:
@@ -158,14 +112,12 @@ class Stages:
         with tempfile.TemporaryDirectory(prefix="kunlog-lives-", dir=self.scratch) as directory:
             restored = Cluster(cluster.program, f"{directory}/restored", cluster.loops)
             port, ports = consecutive_ports(150), kunlog.ports
-            cluster.command("backup", "create", "--folder", f"{directory}/backup")
-            run([
-                cluster.program, "backup", "restore", "--folder", f"{directory}/backup", "--into", restored.data,
-                "--node-port", str(port), "--postgres-port", str(port + 30)], timeout=600)
+            cluster.run("backup", "create", "--folder", f"{directory}/backup")
+            restored.restore(f"{directory}/backup", port, port + 30)
             try:
                 restored.start()
                 kunlog.close()
-                kunlog.ports = [port + 30 + isinstance(kunlog, MySQLServer)]
+                kunlog.ports = [restored.port + isinstance(kunlog, MySQLServer)]
                 yield "in a restored backup"
             finally:
                 kunlog.close()

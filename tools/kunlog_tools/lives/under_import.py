@@ -4,8 +4,8 @@ import subprocess
 import time
 from collections.abc import Iterable
 
-from kunlog_tools.bench.common import Failure
-from kunlog_tools.streams.site import Site, wait_until
+from kunlog_tools.bench.common import Failure, wait_until
+from kunlog_tools.streams.site import Site
 
 from .mysql8 import MySQL8Server
 from .replication import Contents, Course, End, Stopped
@@ -99,5 +99,5 @@ class ImportedLife:
                 server.drop(self.name)
                 server.close()
         else:
-            for database in (self.site.postgresql, self.site.cluster):
+            for database in (self.site.postgresql, self.site.database):
                 database.psql(f"DROP DATABASE IF EXISTS {self.name} WITH (FORCE)")

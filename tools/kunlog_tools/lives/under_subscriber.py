@@ -11,7 +11,6 @@ from .pair import Pair, Run
 from .replication import Contents, Course
 from .servers import PostgreSQLServer
 from .splits import Splitter
-from .stages import Cluster
 from .steps import Step
 
 WAIT_SECONDS = 120
@@ -33,7 +32,7 @@ class SubscribedLife:
         self.sides = (self.subscriber, self.kunlog)
         pair = Pair(*self.sides)
         pair.counts = course.counts
-        self.split = Splitter(pair, Cluster(site.program, site.data, loops=1))
+        self.split = Splitter(pair, site)
         self.marks = 0
         # Whether there are writes that the subscriber may lack, and definitions that `adapt` has not seen.
         self.is_behind = self.is_redefined = False

@@ -22,8 +22,8 @@ import sys
 import time
 from collections.abc import Callable
 
-from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
+from kunlog_tools.program import add_kunlog_option, find_kunlog
 
 from . import alterations, backups, binlog, commands, moves, placement, queues, quickstart, reads, transfers, twins
 from .faults import FAULTS
@@ -34,7 +34,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(
         prog="tools/check-mysql-shards", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="PART", help="only these parts")
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    add_kunlog_option(parser)
     parser.add_argument("--seconds", type=float, default=600, help="how long the transfers run (600)")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="chooses the faults and the statements")
     parser.add_argument("--tables", type=int, default=20, help="how many pairs of twins (20)")
@@ -60,7 +60,7 @@ def main() -> int:
     # Ended from outside, it must still end its servers.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     with Site(find_kunlog(arguments.kunlog), arguments.keep) as site:
-        for name, part in [("start", lambda site: site.start(arguments.servers)), *((name, parts[name]) for name in names)]:
+        for name, part in [("start", lambda site: site.create(arguments.servers)), *((name, parts[name]) for name in names)]:
             began = time.monotonic()
             try:
                 part(site)

@@ -1,7 +1,7 @@
 """Changes of a table on a MySQL shard that must look at its rows. Those that fail leave the table as it was."""
 
-from kunlog_tools.bench.common import Failure
-from kunlog_tools.streams.site import expect, wait_until
+from kunlog_tools.bench.common import Failure, wait_until
+from kunlog_tools.streams.site import expect
 
 from .sessions import Rows, Session, SQLFailure
 from .site import MYSQL_SHARDS, PATIENCE_SECONDS, Site
@@ -63,10 +63,10 @@ def check_long_row(site: Site) -> None:
 def check_index_for_kept_copy(site: Site) -> None:
     """A table on an SQLite shard gets an index that its kept copy in MySQL cannot have. It must then not go back."""
     create_long_row(site, "kept")
-    site.kunlog("table", "move", "kept", "--to", "1", "--keep-source")
+    site.run("table", "move", "kept", "--to", "1", "--keep-source")
     site.sql(*(f"CREATE INDEX ON kept ({name})" for name in LONG_COLUMNS))
     try:
-        answer = site.kunlog("migration", "reverse", str(site.last_migration()))
+        answer = site.run("migration", "reverse", str(site.last_migration()))
     except Failure as failure:
         answer = str(failure)
     expect(f"whether the way back names the reason ({answer})", LONG_ROW in answer, True)

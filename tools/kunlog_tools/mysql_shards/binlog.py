@@ -3,7 +3,8 @@
 import json
 import time
 
-from kunlog_tools.streams.site import expect, wait_until
+from kunlog_tools.bench.common import wait_until
+from kunlog_tools.streams.site import expect
 
 from .site import MYSQL_SHARDS, PATIENCE_SECONDS, Site
 
@@ -31,21 +32,21 @@ def check(site: Site) -> None:
         # New sessions then compress their transactions, so this primary's binlog has both forms.
         with site.administrator(servers[1]) as session:
             session.run("SET GLOBAL binlog_transaction_compression = ON")
-        site.kunlog("shard", "transfer", str(SHARD), "--to", servers[1].wrapper)
+        site.run("shard", "transfer", str(SHARD), "--to", servers[1].wrapper)
     write(site, AFTER)
     await_trim(site)
 
-    site.kunlog("migration", "resume", kept)
-    site.kunlog("migration", "reverse", kept)
+    site.run("migration", "resume", kept)
+    site.run("migration", "reverse", kept)
     expect("the shard after the way back", site.shard_of("kept"), 1)
     expect_model(site, "kept")
 
     purge(site)
-    site.kunlog("migration", "resume", purged)
+    site.run("migration", "resume", purged)
     def way_back() -> str:
-        return str(json.loads(site.kunlog("migration", "show", purged, "--json")))
+        return str(json.loads(site.run("migration", "show", purged, "--json")))
     wait_until("the way back is given up.", lambda: "the shard's log does not go back" in way_back(), PATIENCE_SECONDS)
-    site.kunlog("migration", "complete", purged)
+    site.run("migration", "complete", purged)
     expect_model(site, "purged")
     site.sql("DROP TABLE other, model, kept, purged")
 
@@ -53,9 +54,9 @@ def check(site: Site) -> None:
 def fall_behind(site: Site, table: str) -> str:
     """Moves a new table into MySQL, and returns the paused migration that keeps its old copy."""
     site.sql(f"CREATE TABLE {table} {COLUMNS} WITH (shard = 1)")
-    site.kunlog("table", "move", table, "--to", str(SHARD), "--keep-source")
+    site.run("table", "move", table, "--to", str(SHARD), "--keep-source")
     migration = str(site.last_migration())
-    site.kunlog("migration", "pause", migration)
+    site.run("migration", "pause", migration)
     return migration
 
 

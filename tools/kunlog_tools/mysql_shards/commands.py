@@ -2,8 +2,8 @@
 
 import time
 
-from kunlog_tools.bench.common import Failure
-from kunlog_tools.streams.site import expect, expect_failure, expect_words, wait_until
+from kunlog_tools.bench.common import Failure, wait_until
+from kunlog_tools.streams.site import expect, expect_failure, expect_words
 
 from .sessions import Rows, SQLFailure
 from .site import PATIENCE_SECONDS, Site, report
@@ -26,16 +26,16 @@ def switchover(site: Site) -> None:
     with site.postgres() as session:
         session.run("BEGIN")
         session.run("INSERT INTO kept VALUES (100)")
-        expect_failure("transactions stay open", lambda: site.kunlog("shard", "transfer", "3"))
+        expect_failure("transactions stay open", lambda: site.run("shard", "transfer", "3"))
         expect("the term after a refusal", site.shard(3)["term"], term)
         began = time.monotonic()
-        said = site.kunlog("shard", "transfer", "3", "--to", successor.wrapper, "--force")
+        said = site.run("shard", "transfer", "3", "--to", successor.wrapper, "--force")
         report(f"a switchover took {time.monotonic() - began:.1f} s")
         expect_words(said, f"({successor.wrapper}) is the primary of shard 3 in term {term + 1}")
         expect_failure("40001", lambda: session.run("COMMIT"))
     site.await_health()
     expect("the former primary", {one.wrapper: one.state for one in site.servers(3)}[former.wrapper], "replica")
-    expect_failure("none of its wrappers", lambda: site.kunlog("shard", "transfer", "3", "--to", "storage-1-1"))
+    expect_failure("none of its wrappers", lambda: site.run("shard", "transfer", "3", "--to", "storage-1-1"))
 
 
 def missed_elections(site: Site) -> None:
@@ -48,7 +48,7 @@ def missed_elections(site: Site) -> None:
     before = clones()
     with site.paused(sleeper.wrapper):
         for successor in (other, primary):
-            site.kunlog("shard", "transfer", "3", "--to", successor.wrapper)
+            site.run("shard", "transfer", "3", "--to", successor.wrapper)
             wait_until(
                 "the others follow.", lambda: [one.state for one in site.servers(3)].count("replica") == len(rest),
                 PATIENCE_SECONDS)
@@ -59,8 +59,8 @@ def missed_elections(site: Site) -> None:
 
 def fullsync(site: Site) -> None:
     primary, *replicas = site.servers(3)
-    expect_failure("replicas", lambda: site.kunlog("shard", "set", "3", "--fullsync-consistency-level", str(len(replicas) + 1)))
-    site.kunlog("shard", "set", "3", "--fullsync-consistency-level", str(len(replicas)))
+    expect_failure("replicas", lambda: site.run("shard", "set", "3", "--fullsync-consistency-level", str(len(replicas) + 1)))
+    site.run("shard", "set", "3", "--fullsync-consistency-level", str(len(replicas)))
     site.await_health()
     site.sql("CREATE TABLE confirmed (id int PRIMARY KEY) WITH (shard = 3)", "INSERT INTO confirmed VALUES (1)")
     with site.direct(primary) as session:
@@ -73,31 +73,31 @@ def fullsync(site: Site) -> None:
             expect(f"an error that clients must expect ({failure})", failure.is_unknown or failure.is_rolled_back, True)
         else:
             raise Failure("a commit was acknowledged without the paused replica")
-    site.kunlog("shard", "set", "3", "--fullsync-consistency-level", "0")
+    site.run("shard", "set", "3", "--fullsync-consistency-level", "0")
     site.await_health()
     site.sql("DROP TABLE confirmed")
 
 
 def refusals(site: Site) -> None:
     for words in (["add", "--shard", "3"], ["remove", "storage-3-2"], ["rebuild", "storage-3-2"], ["list", "--shard", "3"]):
-        expect_failure("MySQL shard", lambda words=words: site.kunlog("storage", *words))  # type: ignore[misc]
-    expect_failure("Cannot remove shard 3", lambda: site.kunlog("shard", "remove", "3"))
+        expect_failure("MySQL shard", lambda words=words: site.run("storage", *words))  # type: ignore[misc]
+    expect_failure("Cannot remove shard 3", lambda: site.run("shard", "remove", "3"))
 
 
 def rolling_restart(site: Site) -> None:
     before = site.pids()
-    site.kunlog("cluster", "upgrade", "--binary", site.program, "--force")
+    site.run("cluster", "upgrade", "--binary", site.program, "--force")
     kept = [name for name, pid in site.pids().items() if before.get(name) == pid]
     expect("nodes that were not restarted", [name for name in kept if not name.startswith("mysqld")], [])
 
 
 def stop_and_start(site: Site) -> None:
-    expect("the stop", site.kunlog("quickstart", "stop").strip(), "Stopped.")
+    expect("the stop", site.run("quickstart", "stop").strip(), "Stopped.")
     expect("processes after the stop", site.pids(), {})
-    expect_words(site.kunlog("quickstart", "start", "--detach", "--console-port", "0"), "Shard 4 is a MySQL shard")
+    expect_words(site.start("--console-port", "0"), "Shard 4 is a MySQL shard")
 
 
 def drain(site: Site) -> None:
-    expect_words(site.kunlog("shard", "drain", "3"), "shard 3 is empty")
+    expect_words(site.run("shard", "drain", "3"), "shard 3 is empty")
     expect("the shard of the drained table", site.shard_of("kept"), 4)
-    site.kunlog("shard", "undrain", "3")
+    site.run("shard", "undrain", "3")

@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 
-from kunlog_tools.streams.site import expect, wait_until
+from kunlog_tools.bench.common import wait_until
+from kunlog_tools.streams.site import expect
 
 from .site import COMPUTE_NODES, MYSQL_SHARDS, PATIENCE_SECONDS, Site
 from .wrapper_reads import WrapperReads
@@ -58,7 +59,7 @@ class Faults:
             time.sleep(PAUSE_SECONDS)
 
     def switch_over(self) -> None:
-        self.site.kunlog("shard", "transfer", str(self.shard), "--force")
+        self.site.run("shard", "transfer", str(self.shard), "--force")
 
     def pause_primary_and_manager(self) -> None:
         """The manager is killed during the election, or shortly before it."""

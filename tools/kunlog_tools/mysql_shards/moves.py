@@ -9,7 +9,8 @@ from decimal import Decimal
 from functools import partial
 from typing import Any
 
-from kunlog_tools.streams.site import expect, wait_until
+from kunlog_tools.bench.common import wait_until
+from kunlog_tools.streams.site import expect
 
 from .sessions import Session, SQLFailure, background
 from .site import MYSQL_SHARDS, PATIENCE_SECONDS, Site, report
@@ -100,7 +101,7 @@ class Table:
                 wait_until("writes go on.", lambda: stop.is_set() or self.writes > before + 20, PATIENCE_SECONDS)
             await_writes()
             began = time.monotonic()
-            self.site.kunlog(*command)
+            self.site.run(*command)
             seconds = time.monotonic() - began
             await_writes()
         report(f"{what}: {seconds:.1f} s, {self.writes} writes; the longest, with the cutover, took {self.longest_seconds:.2f} s")

@@ -6,9 +6,7 @@ import subprocess
 from pathlib import Path
 
 from kunlog_tools import ROOT
-from kunlog_tools.bench.clusters import end_with_parent
-from kunlog_tools.bench.common import free_ports, run
-from kunlog_tools.streams.site import wait_until
+from kunlog_tools.bench.common import end_with_parent, free_ports, run, wait_until
 
 from .sessions import MySQLSession
 from .site import PATIENCE_SECONDS

@@ -2,7 +2,8 @@
 
 import time
 
-from kunlog_tools.streams.site import expect, expect_failure, expect_words, wait_until
+from kunlog_tools.bench.common import wait_until
+from kunlog_tools.streams.site import expect, expect_failure, expect_words
 
 from .site import MYSQL_SHARDS, Site
 
@@ -23,14 +24,14 @@ def default_class(site: Site) -> None:
     with site.mysql() as session:
         session.run("CREATE TABLE placed.named (id int PRIMARY KEY) SHARD_CLASS = mysql")
     expect("a table of class mysql is on a MySQL shard", site.shard_of("named") in MYSQL_SHARDS, True)
-    expect_words(site.kunlog("shard", "set-default", "mysql"), "class mysql")
+    expect_words(site.run("shard", "set-default", "mysql"), "class mysql")
     site.sql("CREATE TABLE placed.parts (id int PRIMARY KEY) PARTITION BY HASH (id)", *(
         f"CREATE TABLE placed.part{n} PARTITION OF placed.parts FOR VALUES WITH (MODULUS 8, REMAINDER {n})" for n in range(8)))
     expect("the partitions' shards", {site.shard_of(f"part{n}") for n in range(8)}, set(MYSQL_SHARDS))
-    expect_words(site.kunlog("shard", "set-default", "hot"), "class hot")
-    expect_failure("no shard of class other", lambda: site.kunlog("shard", "set-default", "other"))
+    expect_words(site.run("shard", "set-default", "hot"), "class hot")
+    expect_failure("no shard of class other", lambda: site.run("shard", "set-default", "other"))
     before = {name: site.shard_of(name) for name in ("there", "named", "part0")}
-    site.kunlog("rebalance", "--apply")
+    site.run("rebalance", "--apply")
     expect("the shards after a rebalance", {name: site.shard_of(name) for name in before}, before)
 
 
@@ -40,13 +41,13 @@ def definitions(site: Site) -> None:
     expect_failure('MySQL shard cannot have index "lowered"', lambda: site.sql("BEGIN", index.format("there")))
     expect_failure("cannot hold global index", lambda: site.sql("CREATE INDEX ON placed.there (name) WITH (global = true)"))
     site.sql(index.format("here"))
-    expect_failure('cannot have index "lowered"', lambda: site.kunlog("table", "move", "placed.here", "--to", "3"))
+    expect_failure('cannot have index "lowered"', lambda: site.run("table", "move", "placed.here", "--to", "3"))
     expect_failure('cannot have index "lowered"', lambda: site.sql("ALTER TABLE placed.here SET (shard_class = mysql)"))
     site.sql("DROP INDEX placed.lowered")
-    site.kunlog("table", "move", "placed.here", "--to", "3")
-    site.kunlog("table", "move", "placed.here", "--to", "1")
-    site.kunlog("table", "split", "placed.here", "--into", "2")
-    expect_failure("cannot hold pieces", lambda: site.kunlog("table", "move", "placed.here", "--to", "3"))
+    site.run("table", "move", "placed.here", "--to", "3")
+    site.run("table", "move", "placed.here", "--to", "1")
+    site.run("table", "split", "placed.here", "--into", "2")
+    expect_failure("cannot hold pieces", lambda: site.run("table", "move", "placed.here", "--to", "3"))
 
 
 def mirrors(site: Site) -> None:
@@ -59,14 +60,14 @@ def mirrors(site: Site) -> None:
            [("one", "a"), ("two", "b"), ("three", "c")])
     expect_failure("23503", lambda: site.sql("INSERT INTO placed.there VALUES (4, 'four')"))
     expect_failure("23503", lambda: site.sql("DELETE FROM placed.codes WHERE id = 3"))
-    expect_failure("cannot hold mirror table", lambda: site.kunlog("table", "move", "placed.codes", "--to", "3"))
+    expect_failure("cannot hold mirror table", lambda: site.run("table", "move", "placed.codes", "--to", "3"))
 
 
 def publications(site: Site) -> None:
     for covered in ("TABLE placed.there", "TABLES IN SCHEMA placed", "ALL TABLES"):
         expect_failure("on MySQL shard", lambda covered=covered: site.sql(f"CREATE PUBLICATION feed FOR {covered}"))  # type: ignore[misc]
     site.sql("CREATE PUBLICATION feed FOR TABLE placed.here", "SELECT pg_create_logical_replication_slot('feed', 'pgoutput')")
-    expect_failure('publication "feed" cannot', lambda: site.kunlog("table", "move", "placed.here", "--to", "3"))
+    expect_failure('publication "feed" cannot', lambda: site.run("table", "move", "placed.here", "--to", "3"))
     site.sql("BEGIN", "INSERT INTO placed.here VALUES (1, 'one')", "INSERT INTO placed.there VALUES (3, 'three')", "COMMIT")
     with site.paused(*(server.wrapper for server in site.servers(3))):
         messages = site.sql(
@@ -89,5 +90,5 @@ def past_reads(site: Site) -> None:
 def operator_commands(site: Site) -> None:
     for words in (["table", "split", "placed.there"], ["table", "merge", "placed.there"],
                   ["table", "recover", "placed.there"], ["shard", "verify", "3"], ["shard", "set-class", "3", "hot"]):
-        expect_failure("MySQL shard", lambda words=words: site.kunlog(*words))  # type: ignore[misc]
-    expect_words(site.kunlog("shard", "verify"), "shard 1: ", "shard 2: ")
+        expect_failure("MySQL shard", lambda words=words: site.run(*words))  # type: ignore[misc]
+    expect_words(site.run("shard", "verify"), "shard 1: ", "shard 2: ")

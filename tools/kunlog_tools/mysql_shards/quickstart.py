@@ -14,19 +14,19 @@ from .site import MYSQL_SHARDS, Site
 
 def check(site: Site) -> None:
     expect("kinds of shards", [shard["kind"] for shard in site.status()["shards"]], ["SQLite", "SQLite", "MySQL", "MySQL"])
-    expect_words(site.kunlog("cluster", "status"), "MySQL, term", ": primary", "MySQL 8.4")
+    expect_words(site.run("cluster", "status"), "MySQL, term", ": primary", "MySQL 8.4")
     first_tables(site)
     both_kinds(site)
     own_server(site)
 
 
 def first_tables(site: Site) -> None:
-    site.kunlog("shard", "set-default", "mysql")
+    site.run("shard", "set-default", "mysql")
     site.sql(
         "CREATE TABLE testtable1 (id int primary key)",
         "CREATE TABLE testtable (id int primary key, name char(8)) partition by hash(id)",
         *(f"CREATE TABLE testtable_p{n + 1} PARTITION OF testtable FOR VALUES WITH (MODULUS 4, REMAINDER {n})" for n in range(4)))
-    site.kunlog("shard", "set-default", "hot")
+    site.run("shard", "set-default", "hot")
     places: dict[str, int] = dict(
         site.sql("select relname,relshardid from pg_class where reltype<>0 and relname like '%testtable%'"))
     partitions = [f"testtable_p{n + 1}" for n in range(4)]
@@ -92,7 +92,7 @@ def own_server(site: Site) -> None:
     site.callback(server.stop)
 
     def add(url: str = server.url, secret: str = password) -> str:
-        return site.kunlog("shard", "add", "--mysql", url, environment={"KUNLOG_MYSQL_PASSWORD": secret})
+        return site.run("shard", "add", "--mysql", url, environment={"KUNLOG_MYSQL_PASSWORD": secret})
 
     def refusal(url: str = server.url, secret: str = password) -> str:
         try:
@@ -119,10 +119,10 @@ def own_server(site: Site) -> None:
     site.sql("CREATE TABLE own (id int PRIMARY KEY) WITH (shard = 5)", "INSERT INTO own VALUES (7)")
     with server.root() as session:
         expect("rows in the operator's server", session.run("SELECT * FROM postgres.own"), [(7,)])
-    expect_hidden(site, [password, (site.data / "mysql/password").read_text()])
+    expect_hidden(site, [password, Path(site.data, "mysql/password").read_text()])
 
-    site.kunlog("table", "move", "own", "--to", "1")
-    expect_words(site.kunlog("shard", "remove", "5"), "servers stay as they are")
+    site.run("table", "move", "own", "--to", "1")
+    expect_words(site.run("shard", "remove", "5"), "servers stay as they are")
     expect("rows after the shard's removal", site.sql("SELECT * FROM own"), [(7,)])
     with server.root() as session:
         expect("the server still runs", session.run("SELECT 1"), [(1,)])
@@ -132,11 +132,12 @@ def own_server(site: Site) -> None:
 
 def expect_hidden(site: Site, passwords: list[str]) -> None:
     """No command line, log or meta node has a password, and only their owner can read the files that do."""
-    pids = [*site.pids().values(), int((site.data / "run/supervisor.pid").read_text())]
+    pids = [*site.pids().values(), int(Path(site.data, "run/supervisor.pid").read_text())]
     paths = [Path(f"/proc/{pid}/{name}") for pid in pids for name in ("cmdline", "environ")]
-    paths += [*site.data.glob("log/*"), *site.data.glob("meta-1/**/*"), site.data / "cluster.json"]
+    paths += [*Path(site.data).glob("log/*"), *Path(site.data).glob("meta-1/**/*"), Path(site.data, "cluster.json")]
     texts = {str(path): path.read_bytes() for path in paths if path.is_file()}
-    texts["the metadata log"] = site.kunlog("log", "export", "--jsonl").encode()
+    texts["the metadata log"] = site.run("log", "export", "--jsonl").encode()
     expect("the export has the servers", str(site.servers(5)[0].port).encode() in texts["the metadata log"], True)
     expect("places with a password", [name for name, text in texts.items() if any(one.encode() in text for one in passwords)], [])
-    expect("modes of the wrappers' files", {path.stat().st_mode & 0o777 for path in site.data.glob("mysql/*.server")}, {0o600})
+    files = Path(site.data).glob("mysql/*.server")
+    expect("modes of the wrappers' files", {path.stat().st_mode & 0o777 for path in files}, {0o600})

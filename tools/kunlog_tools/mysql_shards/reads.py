@@ -49,7 +49,7 @@ def scan(site: Site, megabytes: int) -> None:
     site.sql("CREATE TABLE large (id int PRIMARY KEY, body text) WITH (shard = 3)", *(
         f"INSERT INTO large SELECT g, repeat(md5(g::text), {ROW_BYTES // 32})"
         f" FROM generate_series({first + 1}, {min(first + batch, rows)}) g" for first in range(0, rows, batch)))
-    (pid,) = site.pids_of((site.caught_up(3)[0].wrapper,))
+    (pid,) = site.pids_of(site.caught_up(3)[0].wrapper)
     # Linux then counts the peak anew.
     Path(f"/proc/{pid}/clear_refs").write_text("5")
     began = time.monotonic()

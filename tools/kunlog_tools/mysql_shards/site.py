@@ -1,19 +1,16 @@
 """A quick start with two SQLite shards and two MySQL shards."""
 
 import configparser
-import json
-import os
 import shutil
-import signal
 import tempfile
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from kunlog_tools.bench.common import Failure, consecutive_ports, run
-from kunlog_tools.streams.site import expect, wait_until
+from kunlog_tools.bench.common import Failure, consecutive_ports, wait_until
+from kunlog_tools.cluster import Cluster
+from kunlog_tools.streams.site import expect
 
 from .sessions import MySQLSession, PostgresSession, Rows, Session
 
@@ -39,30 +36,20 @@ class Server:
         return self.wrapper.replace("storage", "mysqld")
 
 
-class Site(ExitStack):
+class Site(Cluster, ExitStack):
     def __init__(self, program: str, keeps_files: bool) -> None:
-        super().__init__()
-        self.program = program
+        ExitStack.__init__(self)
         self.folder = Path(tempfile.mkdtemp(prefix="kunlog-mysql-shards-", dir="/var/tmp"))
         self.callback(lambda: report(f"the files are in {self.folder}") if keeps_files else shutil.rmtree(self.folder))
-        self.data = self.folder / "kunlog"
+        super().__init__(program, str(self.folder / "kunlog"), timeout_seconds=3600)
         # Six for clients, 26 for nodes and servers, and 20 for metrics.
         self.port = consecutive_ports(52)
         self.greeting = ""
 
-    def start(self, servers: int) -> None:
-        self.callback(self.stop)
-        self.greeting = self.kunlog(
-            "quickstart", "start", "--detach", "--postgres-port", str(self.port), "--node-port", str(self.port + 6),
-            "--metrics-port", str(self.port + 32), "--console-port", "0", "--compute-loops", "1",
-            "--mysql-shard", "--mysql-shard", "--mysql-servers", str(servers))
-
-    def stop(self) -> None:
-        with suppress(Failure):
-            self.kunlog("quickstart", "stop")
-
-    def kunlog(self, *arguments: str, environment: dict[str, str] | None = None) -> str:
-        return run([self.program, *arguments, "--data", str(self.data)], timeout=3600, env=os.environ | (environment or {}))
+    def create(self, servers: int) -> None:
+        self.greeting = self.enter_context(self.running(
+            "--postgres-port", str(self.port), "--node-port", str(self.port + 6), "--metrics-port", str(self.port + 32),
+            "--console-port", "0", "--compute-loops", "1", "--mysql-shard", "--mysql-shard", "--mysql-servers", str(servers)))
 
     # Sessions.
 
@@ -83,7 +70,7 @@ class Site(ExitStack):
 
     @property
     def reader_file(self) -> Path:
-        return self.data / "mysql/reader.cnf"
+        return Path(self.data, "mysql/reader.cnf")
 
     def reader_password(self) -> str:
         options = configparser.ConfigParser()
@@ -96,13 +83,10 @@ class Site(ExitStack):
 
     def administrator(self, server: Server) -> MySQLSession:
         """The same with the wrapper's account."""
-        password = (self.data / f"mysql/{server.wrapper}.server").read_text().splitlines()[1]
+        password = Path(self.data, f"mysql/{server.wrapper}.server").read_text().splitlines()[1]
         return MySQLSession(server.port, "kunlog", password, None)
 
     # The cluster's state.
-
-    def status(self) -> dict[str, Any]:
-        return dict(json.loads(self.kunlog("cluster", "status", "--json")))
 
     def shard(self, number: int) -> dict[str, Any]:
         return next(shard for shard in self.status()["shards"] if shard["id"] == number)
@@ -137,43 +121,16 @@ class Site(ExitStack):
         return int(self.sql(f"SELECT relshardid FROM pg_class WHERE relname = '{table}'")[0][0])
 
     def last_migration(self) -> int:
-        return max((one["id"] for one in json.loads(self.kunlog("migration", "list", "--json"))["migrations"]), default=0)
+        return max((one["id"] for one in self.document("migration", "list")["migrations"]), default=0)
 
     def diagnosis(self) -> str:
         """The status, and the last warnings of each node."""
         try:
-            lines = [self.kunlog("cluster", "status")]
+            lines = [self.run("cluster", "status")]
         except Failure as failure:
             lines = [str(failure)]
-        for log in sorted(self.data.glob("log/*.log")):
+        for log in sorted(Path(self.data).glob("log/*.log")):
             words = ("warning", "error", "critical", "[ERROR]", "Fatal")
             found = [line for line in log.read_text(errors="replace").splitlines() if any(word in line for word in words)]
             lines += [f"{log.stem}: {line[:400]}" for line in found[-3:]]
         return "\n".join(lines)
-
-    # Its processes. The supervisor starts those again that end.
-
-    def pids(self) -> dict[str, int]:
-        processes = json.loads(self.kunlog("quickstart", "status", "--json"))["processes"]
-        return {process["name"]: process["pid"] for process in processes if "pid" in process}
-
-    def pids_of(self, names: tuple[str, ...]) -> list[int]:
-        pids = self.pids()
-        expect("processes that do not run", [name for name in names if name not in pids], [])
-        return [pids[name] for name in names]
-
-    def kill(self, *names: str) -> None:
-        for pid in self.pids_of(names):
-            os.kill(pid, signal.SIGKILL)
-
-    @contextmanager
-    def paused(self, *names: str) -> Iterator[None]:
-        pids = self.pids_of(names)
-        try:
-            for pid in pids:
-                os.kill(pid, signal.SIGSTOP)
-            yield
-        finally:
-            for pid in pids:
-                with suppress(ProcessLookupError):
-                    os.kill(pid, signal.SIGCONT)

@@ -12,8 +12,8 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import partial
 
-from kunlog_tools.bench.common import Failure
-from kunlog_tools.streams.site import expect, wait_until
+from kunlog_tools.bench.common import Failure, wait_until
+from kunlog_tools.streams.site import expect
 
 from .faults import FAULTS, Faults
 from .sessions import Session, SQLFailure, background

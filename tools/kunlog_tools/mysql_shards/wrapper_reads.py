@@ -3,6 +3,7 @@
 import json
 import os
 import sys
+from pathlib import Path
 from typing import Any
 
 from kunlog_tools import ROOT
@@ -31,14 +32,14 @@ def messages(site: Site) -> Any:
 class WrapperReads:
     def __init__(self, site: Site, wrapper: str, table: str) -> None:
         status, classes = site.status(), messages(site)
-        (tablet,) = json.loads(site.kunlog("table", "show", table, "--json"))["tablets"]
+        (tablet,) = json.loads(site.run("table", "show", table, "--json"))["tablets"]
         fragment = {
             "tablets": [{"tablet_id": tablet["id"], "epoch": tablet["epoch"]}], "sql": f"SELECT count(*) FROM t{tablet['id']}",
             "result_columns": 1}
         self.request = classes["kunlog.storage.v1.ExecuteRequest"](
             cluster_id=bytes.fromhex(status["cluster_id"]), shard_id=tablet["shard"], metadata_index=status["metadata_index"],
             fragments=[fragment], read_only=True, session={"epoch": FUTURE_EPOCH})
-        files = [(site.data / "certificates" / name).read_bytes() for name in ("ca.pem", "compute-1.key", "compute-1.pem")]
+        files = [Path(site.data, "certificates", name).read_bytes() for name in ("ca.pem", "compute-1.key", "compute-1.pem")]
         address = next(node["address"] for node in status["nodes"] if node["name"] == wrapper)
         self.channel = grpc.secure_channel(address, grpc.ssl_channel_credentials(*files), [("grpc.enable_http_proxy", 0)])
         self.execute = self.channel.unary_stream(

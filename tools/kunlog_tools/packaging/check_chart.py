@@ -19,8 +19,7 @@ from pathlib import Path
 import psycopg
 
 from kunlog_tools import ROOT
-from kunlog_tools.bench.common import Failure, progress, run
-from kunlog_tools.streams.site import wait_until
+from kunlog_tools.bench.common import Failure, progress, run, wait_until
 
 from .containers import Image, expect, run_check
 from .control_plane import NAMESPACE, ControlPlane, Document, install_programs

@@ -14,8 +14,7 @@ from pathlib import Path
 
 import pymysql
 
-from kunlog_tools.bench.common import Failure, progress, run
-from kunlog_tools.streams.site import wait_until
+from kunlog_tools.bench.common import Failure, progress, run, wait_until
 
 from .containers import Container, Host, Image, Mount, expect, run_check
 from .image import CACHE, HOST_FILES, SUITE, mirrors

@@ -14,8 +14,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-from kunlog_tools.bench.common import Failure, progress, run
-from kunlog_tools.streams.site import wait_until
+from kunlog_tools.bench.common import Failure, progress, run, wait_until
 
 from .containers import GATEWAY
 from .image import CACHE

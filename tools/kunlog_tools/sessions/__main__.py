@@ -16,12 +16,12 @@ import signal
 import sys
 import tempfile
 
-from kunlog_tools import ROOT
-from kunlog_tools.bench.common import consecutive_ports
+from kunlog_tools.bench.common import Failure, consecutive_ports
+from kunlog_tools.cluster import Cluster
+from kunlog_tools.program import add_kunlog_option
 
 from .clocks import Clocks
-from .cluster import ROLES, Cluster, Failure, QuickStart
-from .disturbances import Disturbances, Intervals, Outages
+from .disturbances import ROLES, Disturbances, Intervals, Outages
 from .history import Level
 from .machines import PARTITION_KINDS, Machines, isolate
 from .run import Options, Runner
@@ -29,6 +29,8 @@ from .session import Server
 from .workload import KINDS
 
 SKIPPED = 77
+COMPUTE_NODES = 3
+LOOPS = 2
 
 
 def duration_range(text: str) -> tuple[float, float]:
@@ -76,7 +78,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--without", default="", metavar="KIND,…", help=f"what clients do not do, to find a cause: {', '.join(KINDS)}")
     parser.add_argument("--data", help="a directory for the cluster, kept after a fault (default: a temporary one)")
-    parser.add_argument("--kunlog", default=os.path.join(ROOT, ".build", "release", "kunlog"), help="default: %(default)s")
+    add_kunlog_option(parser)
     parser.add_argument("--node-port", type=int, help="the first of 13 (default: free ones)")
     parser.add_argument("--postgres-port", type=int, help="the first of 3 (default: free ones)")
     parser.add_argument(
@@ -110,14 +112,16 @@ def arguments() -> argparse.Namespace:
     return given
 
 
-def make_cluster(given: argparse.Namespace, data: str, clocks: Clocks | None) -> Cluster:
-    if given.partition_every > 0:
-        return Machines(given.kunlog, os.path.abspath(os.path.join(data, "machines")))
+def start_quick_start(given: argparse.Namespace, cluster: Cluster, clocks: Clocks | None) -> dict[str, str]:
+    """Returns the addresses of the compute nodes, as libpq takes them."""
     # The nodes' metrics are 100 ports above them.
     free = consecutive_ports(120)
-    return QuickStart(
-        given.kunlog, os.path.join(data, "cluster"), given.node_port or free, given.postgres_port or free + 40,
-        clocks.launcher if clocks else None)
+    port = given.postgres_port or free + 40
+    starter = Cluster(clocks.launcher, cluster.data, LOOPS, cluster.timeout_seconds) if clocks else cluster
+    starter.start("--fresh", "--node-port", str(given.node_port or free), "--postgres-port", str(port))
+    return {
+        f"compute-{number + 1}": f"host=127.0.0.1 port={port + number} user=abc password=abc dbname=postgres sslmode=disable"
+        for number in range(COMPUTE_NODES)}
 
 
 def main() -> int:
@@ -137,21 +141,23 @@ def main() -> int:
     try:
         with contextlib.ExitStack() as stack:
             clocks = stack.enter_context(Clocks(given.kunlog, data, given.clock_skew, given.seed)) if given.clock_skew else None
-            cluster = make_cluster(given, data, clocks)
-            cluster.start()
-            stack.callback(cluster.stop)
+            folder = os.path.abspath(f"{data}/machines/operator") if given.partition_every > 0 else f"{data}/cluster"
+            cluster = Cluster(given.kunlog, folder, LOOPS, timeout_seconds=120)
+            machines = Machines(cluster) if given.partition_every > 0 else None
+            addresses = machines.start() if machines else start_quick_start(given, cluster, clocks)
+            stack.callback((machines or cluster).stop)
             if clocks:
-                print(clocks.verify(cluster), flush=True)
-            server = Server(cluster.addresses, True, given.statement_seconds)
+                print(clocks.verify(cluster, addresses), flush=True)
+            server = Server(addresses, True, given.statement_seconds)
             kinds = (given.partition_kind,) if given.partition_kind else PARTITION_KINDS
             disturbances = Disturbances(
                 cluster, random.Random(f"{given.seed} disturbances"),
                 Intervals(given.kill_every, given.pause_every, given.move_every, given.split_every, given.partition_every),
-                Outages(given.outage_seconds, given.pause_role, kinds))
+                Outages(given.outage_seconds, given.pause_role, kinds), machines)
             stack.callback(disturbances.end)
             is_right = Runner(options, server, disturbances).run()
             if clocks and is_right:
-                print(clocks.verify(cluster), flush=True)
+                print(clocks.verify(cluster, addresses), flush=True)
     except Failure as failure:
         print(f"tools/check-sessions: {failure}", file=sys.stderr)
         return 2

@@ -14,7 +14,9 @@ import time
 from pathlib import Path
 from random import Random
 
-from .cluster import Cluster, Failure
+from kunlog_tools.bench.common import Failure
+from kunlog_tools.cluster import Cluster
+
 from .wire import Connection, Lost, Silent
 
 LIBRARY = "/usr/lib/*/faketime/libfaketimeMT.so.1"
@@ -88,12 +90,12 @@ class Clocks:
                 Path(prefix + pid).unlink(missing_ok=True)
         self.pids.unlink()
 
-    def verify(self, cluster: Cluster) -> str:
+    def verify(self, cluster: Cluster, addresses: dict[str, str]) -> str:
         """Says what the compute nodes' clocks show. Throws Failure if one does not have the clock that it should."""
-        if missing := self.offsets.keys() - {process.name for process in cluster.processes()}:
+        if missing := self.offsets.keys() - cluster.processes().keys():
             raise Failure(f"--clock-skew: the quick start has no {', '.join(sorted(missing))}")
         found = []
-        for name, address in cluster.addresses.items():
+        for name, address in addresses.items():
             least, most = _measure(name, address)
             if not least - TOLERANCE_SECONDS <= self.offsets[name] <= most + TOLERANCE_SECONDS:
                 raise Failure(f"--clock-skew: {name} is {least:.3f} to {most:.3f} s ahead, not {self.offsets[name]:.3f} s")

@@ -3,19 +3,50 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import random
 import signal
 import subprocess
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from pathlib import Path
 
-from .cluster import Cluster, Failure, Process
+from kunlog_tools.bench.common import Failure
+from kunlog_tools.cluster import Cluster, send_signal
+
 from .guards import NAMES
 from .machines import PARTITION_KINDS, Machines, Partition
 from .report import Event
 from .statements import PARTITIONS
 from .workload import DOMAINS
+
+# How often each is the victim: much of what can go wrong with a transaction does so at a storage node.
+ROLES = {"meta": 1, "storage": 2, "compute": 1}
+# The meta nodes, the replicas of a shard and the compute nodes are groups of this size. Each can do without one node.
+GROUP_SIZE = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Victim:
+    name: str
+    pid: int
+    is_leader: bool
+
+    def __str__(self) -> str:
+        return self.name + (" (leader)" if self.is_leader else "")
+
+    def loops(self) -> list[int]:
+        """Its own process id, then those of a compute node's further loops."""
+        found = [self.pid]
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            for children in Path(f"/proc/{self.pid}/task").glob("*/children"):
+                found += map(int, children.read_text().split())
+        return found
+
+
+def reason(failure: Failure) -> str:
+    """The first line that the failed command has printed, which follows the line that names the command."""
+    return str(failure).splitlines()[:2][-1].rpartition("Error: ")[2]
 
 
 def places() -> dict[str, int]:
@@ -59,7 +90,7 @@ class Outage:
     end: Callable[[], None]
     end_text: str
     # None for a partition.
-    paused: Process | None = None
+    paused: Victim | None = None
 
 
 @dataclass(slots=True)
@@ -68,6 +99,8 @@ class Disturbances:
     chance: random.Random
     intervals: Intervals
     outages: Outages
+    # None for a quick start.
+    machines: Machines | None = None
     events: list[Event] = field(default_factory=list)
     _last: dict[str, float] = field(default_factory=dict)
     _places: dict[str, int] = field(default_factory=places)
@@ -85,7 +118,7 @@ class Disturbances:
         self.resume_if_due(now)
         is_partitioned = self.outage is not None and self.outage.paused is None
         if not is_partitioned and self._is_due("kill", self.intervals.kill, now) and (victim := self._victim(now)):
-            self._signal(victim.loops()[:1], signal.SIGKILL)
+            send_signal([victim.pid], signal.SIGKILL)
             self.events.append(Event(now, f"kill -9 {victim}", is_kill=True))
         if self._is_due("partition", self.intervals.partition, now) and not self.outage:
             self._partition(now)
@@ -120,14 +153,14 @@ class Disturbances:
         pids, text = victim.loops(), str(victim)
         if len(pids) > 1 and self.chance.random() < 0.3:
             pids, text = [self.chance.choice(pids)], f"one loop of {victim}"
-        self._signal(pids, signal.SIGSTOP)
+        send_signal(pids, signal.SIGSTOP)
         until = now + self.chance.uniform(*self.outages.seconds)
-        self.outage = Outage(until, lambda: self._signal(pids, signal.SIGCONT), f"{victim.name} goes on", victim)
+        self.outage = Outage(until, lambda: send_signal(pids, signal.SIGCONT), f"{victim.name} goes on", victim)
         self.events.append(Event(now, f"pause {text}"))
 
     def _partition(self, now: float) -> None:
-        machines = self.cluster
-        assert isinstance(machines, Machines)
+        machines = self.machines
+        assert machines
         partition = Partition.random(self.chance.choice(self.outages.partition_kinds), self.chance)
         machines.cut(partition)
         self.outage = Outage(now + self.chance.uniform(*self.outages.seconds), lambda: machines.heal(partition), "all links are up")
@@ -139,29 +172,32 @@ class Disturbances:
         self._last[kind] = now
         return True
 
-    def _victim(self, now: float, role: str | None = None) -> Process | None:
-        away = {self.outage.paused.name} if self.outage and self.outage.paused else set[str]()
+    def _victim(self, now: float, role: str | None = None) -> Victim | None:
+        """A node whose group is complete, so that it can do without the node."""
+        role = role or self.chance.choices(list(ROLES), list(ROLES.values()))[0]
         try:
-            return self.cluster.victim(self.chance, away, role)
+            shards = self.cluster.status()["shards"] if role == "storage" and self.chance.random() < 0.5 else []
+            pids = (self.machines or self.cluster).pids()
         except Failure as failure:
             # A command may meet what was killed last.
-            self.events.append(Event(now, f"no victim: {str(failure).splitlines()[0]}"))
+            self.events.append(Event(now, f"no victim: {reason(failure)}"))
             return None
-
-    @staticmethod
-    def _signal(pids: list[int], number: signal.Signals) -> None:
-        for pid in pids:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, number)
+        if self.outage and self.outage.paused:
+            pids.pop(self.outage.paused.name, None)
+        leaders, sizes = {shard.get("leader") for shard in shards}, Counter(name.rpartition("-")[0] for name in pids)
+        victims = [
+            Victim(name, pid, name in leaders) for name, pid in pids.items()
+            if name.startswith(role) and sizes[name.rpartition("-")[0]] == GROUP_SIZE]
+        return self.chance.choice([one for one in victims if one.is_leader] or victims) if victims else None
 
     def _move(self, now: float) -> None:
         table = self.chance.choice(sorted(self._places))
         target = 3 - self._places[table]
         try:
-            self.cluster.run("table", "move", table, "--to", str(target), "--no-wait", "--data", self.cluster.data)
+            self.cluster.run("table", "move", table, "--to", str(target), "--no-wait")
         except Failure as failure:
             # Its last move may not have ended, or nobody leads at this moment.
-            self.events.append(Event(now, f"no move of {table}: {str(failure).splitlines()[0].rpartition('Error: ')[2]}"))
+            self.events.append(Event(now, f"no move of {table}: {reason(failure)}"))
             return
         self._places[table] = target
         self.events.append(Event(now, f"move {table} to shard {target}"))
@@ -181,6 +217,6 @@ class Disturbances:
             return
         how = ["merge", table] if table in self._split else ["split", table, "--into", str(self.chance.randint(2, 5)), "--spread"]
         self._reshaping[table] = subprocess.Popen(
-            [self.cluster.kunlog, "table", *how, "--data", self.cluster.data],
+            [self.cluster.program, "table", *how, "--data", self.cluster.data],
             stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         self.events.append(Event(now, " ".join(how)))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import os
 import subprocess
@@ -10,7 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 
-from .cluster import LOOPS, Cluster, Failure, Process
+from kunlog_tools.bench.common import Failure, run
+from kunlog_tools.cluster import Cluster
 
 HOSTS = {"a": "10.0.0.1", "b": "10.0.0.2", "c": "10.0.0.3"}
 PARTITION_KINDS = ("full", "one-way", "link")
@@ -64,36 +66,35 @@ class Partition:
         return chance.choice((Partition(f"{one} cannot send", outward), Partition(f"{one} cannot receive", inward)))
 
 
-class Machines(Cluster):
+class Machines:
     """Installed as in docs/guides/install.md: each machine has one node of each group. Call `isolate` first."""
 
-    def __init__(self, kunlog: str, directory: str) -> None:
-        super().__init__(kunlog, os.path.join(directory, "operator"))
-        self.directory = Path(directory)
+    def __init__(self, cluster: Cluster) -> None:
+        """The machines get their folders beside the operator's, which is `cluster.data`."""
+        self.cluster, self.directory = cluster, Path(cluster.data).parent
         # By machine: a process that keeps its namespace.
         self._keepers: dict[str, subprocess.Popen[bytes]] = {}
 
-    @property
-    def addresses(self) -> dict[str, str]:
-        password = Path(self.data, "password").read_text().strip()
-        return {
-            f"compute-{name}": f"host={host} port=5432 user=admin password={password} dbname=postgres"
-            for name, host in HOSTS.items()}
-
-    def start(self) -> None:
+    def start(self) -> dict[str, str]:
+        """Returns the addresses of the compute nodes, as libpq takes them."""
         if self.directory.exists():
             raise Failure(f"{self.directory} exists: remove it, or choose another --data")
         self.directory.mkdir()
-        description = self.directory / "cluster.toml"
+        description, loops = self.directory / "cluster.toml", self.cluster.loops
         machines = "".join(f'{name} = "{host}"\n' for name, host in HOSTS.items())
-        description.write_text(f'name = "sessions"\n[machines]\n{machines}[shards.1]\n[shards.2]\n[compute]\nloops = {LOOPS}\n')
-        self.run("cluster", "create", str(description), "--data", self.data)
+        description.write_text(f'name = "sessions"\n[machines]\n{machines}[shards.1]\n[shards.2]\n[compute]\nloops = {loops}\n')
+        self.cluster.run("cluster", "create", str(description))
         _shell(BRIDGE)
         for name in HOSTS:
             self._connect(name)
-            token = os.path.join(self.data, "tokens", name)
-            self.run("cluster", "join", token, "--data", str(self.directory / name), program=[*self._inside(name), self.kunlog])
-        self.run("cluster", "apply", str(description), "--data", self.data)
+            token = os.path.join(self.cluster.data, "tokens", name)
+            join = [self.cluster.program, "cluster", "join", token, "--data", str(self.directory / name)]
+            run([*self._inside(name), *join], timeout=self.cluster.timeout_seconds)
+        self.cluster.run("cluster", "apply", str(description))
+        password = Path(self.cluster.data, "password").read_text().strip()
+        return {
+            f"compute-{name}": f"host={host} port=5432 user=admin password={password} dbname=postgres"
+            for name, host in HOSTS.items()}
 
     def _connect(self, name: str) -> None:
         keeper = subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; read _"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
@@ -108,20 +109,16 @@ class Machines(Cluster):
 
     def stop(self) -> None:
         for name, keeper in self._keepers.items():
-            self.run("machine", "stop", "--data", str(self.directory / name))
+            Cluster(self.cluster.program, str(self.directory / name), timeout_seconds=120).run("machine", "stop")
             keeper.communicate()
 
-    def processes(self) -> list[Process]:
-        return [
-            Process(group.partition("-")[0], f"{group}-{name}", self._pid(name, f"{group}-{name}"))
-            for group, name in itertools.product(("meta", "storage-1", "storage-2", "compute"), HOSTS)]
-
-    def _pid(self, machine: str, node: str) -> int | None:
-        try:
-            pid = int((self.directory / machine / "run" / f"{node}.pid").read_text())
-        except (FileNotFoundError, ValueError):
-            return None
-        return pid if Path(f"/proc/{pid}").exists() else None
+    def pids(self) -> dict[str, int]:
+        """Of the nodes that run, by name."""
+        pids = {}
+        for group, name in itertools.product(("meta", "storage-1", "storage-2", "compute"), HOSTS):
+            with contextlib.suppress(FileNotFoundError, ValueError):
+                pids[f"{group}-{name}"] = int((self.directory / name / f"run/{group}-{name}.pid").read_text())
+        return {node: pid for node, pid in pids.items() if Path(f"/proc/{pid}").exists()}
 
     def cut(self, partition: Partition) -> None:
         for sender, receiver in partition.links:

@@ -9,9 +9,11 @@ import time
 from collections import Counter
 from dataclasses import dataclass, field, replace
 
+from kunlog_tools.bench.common import Failure
+from kunlog_tools.cluster import Cluster
+
 from . import counters, definitions, families, guards
 from .check import check
-from .cluster import Cluster, Failure
 from .disturbances import Disturbances
 from .history import Answer, Append, Change, Fault, History, Level, Look, Outcome, Row, Step, Style, Transaction, Value
 from .report import Event, describe, whole
@@ -40,6 +42,14 @@ class Options:
 
 class Unanswered(Exception):
     """A statement that has to succeed in the end has not."""
+
+
+def is_healthy(cluster: Cluster) -> bool:
+    try:
+        status = cluster.status()
+    except Failure:
+        return False
+    return not status["outages"] and all(node["state"] == "up" for node in status["nodes"])
 
 
 @dataclass(slots=True)
@@ -121,9 +131,9 @@ class Runner:
         if not self.disturbances:
             return
         cluster = self.disturbances.cluster
-        cluster.run("table", "split", "member", "--into", "4", "--spread", "--data", cluster.data)
+        cluster.run("table", "split", "member", "--into", "4", "--spread")
         for table, sign in (("card", "hash of member_id"), ("color", "on shards 1, 2")):
-            if sign not in (shown := cluster.run("table", "show", table, "--data", cluster.data)):
+            if sign not in (shown := cluster.run("table", "show", table)):
                 raise Failure(f"after the split, {table} should show '{sign}':\n{shown}")
         self.await_global_indexes(client)
 
@@ -139,10 +149,10 @@ class Runner:
         end = self.clock() + self.server.seconds
         if self.has_family:
             self.await_global_indexes(client)
-        while not cluster.is_healthy() and self.clock() < end:
+        while not is_healthy(cluster) and self.clock() < end:
             time.sleep(0.2)
         try:
-            cluster.run("shard", "verify", "--data", cluster.data)
+            cluster.run("shard", "verify")
         except Failure as failure:
             raise Unanswered(str(failure)) from None
 

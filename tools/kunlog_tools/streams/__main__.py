@@ -5,8 +5,8 @@ import signal
 import sys
 import time
 
-from kunlog_tools.bench.clusters import find_kunlog
 from kunlog_tools.bench.common import Failure
+from kunlog_tools.program import add_kunlog_option, find_kunlog
 
 from .checks import CHECKS, NAMED_ONLY
 from .site import Site
@@ -16,7 +16,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="tools/check-streams", description=__doc__)
     parser.add_argument(
         "names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(CHECKS)}; or debezium, which needs Java 17")
-    parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    add_kunlog_option(parser)
     parser.add_argument("--seconds", type=float, default=2, help="how long each load runs between two disturbances (2)")
     parser.add_argument("--mysqld", help="this MySQL server instead of MariaDB, for mariadb and its -values, -odd-rows, -failover")
     arguments = parser.parse_args()

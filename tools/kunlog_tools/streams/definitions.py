@@ -6,8 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 import psycopg
 import pymysql
 
+from kunlog_tools.bench.common import wait_until
+
 from . import mysql_imports, postgresql_imports
-from .site import Site, expect, expect_failure, wait_until
+from .site import Site, expect, expect_failure
 
 SCRATCH = """
     SELECT * FROM (SELECT rolname FROM pg_roles UNION ALL SELECT datname FROM pg_database UNION ALL SELECT nspname FROM pg_namespace
@@ -21,7 +23,7 @@ def check_command(site: Site, url: str, *options: str) -> list[str]:
 def expect_check(site: Site, url: str, *options: str, status: int, words: str) -> None:
     done = subprocess.run(check_command(site, url, *options), capture_output=True, text=True, check=False, timeout=120)
     expect(f"status and {words!r} in {done.stdout}{done.stderr}", [done.returncode, words in done.stdout], [status, True])
-    expect("what the rehearsal has left", site.cluster.psql(SCRATCH), "")
+    expect("what the rehearsal has left", site.database.psql(SCRATCH), "")
 
 
 POSTGRESQL = """
@@ -49,7 +51,7 @@ def postgresql(site: Site) -> None:
                 return connection.execute(sql.encode()).fetchall()[0][0]
             except psycopg.Error as error:
                 return error.sqlstate
-    site.cluster.psql("CREATE USER known PASSWORD 'abc'")
+    site.database.psql("CREATE USER known PASSWORD 'abc'")
     source.psql(POSTGRESQL)
     source.psql("CREATE VIEW files AS SELECT pg_ls_dir('.')")
     expect_check(site, url, status=1, words="view files")
@@ -60,25 +62,25 @@ def postgresql(site: Site) -> None:
     source.psql("GRANT DELETE ON t TO keeper")
     expect_check(site, url, "--keep-source", status=0, words="leaves out the setting log_statement")
     with subprocess.Popen(check_command(site, url), stdout=subprocess.DEVNULL) as killed:
-        wait_until("the rehearsal begins", lambda: killed.poll() is not None or site.cluster.psql(SCRATCH))
+        wait_until("the rehearsal begins", lambda: killed.poll() is not None or site.database.psql(SCRATCH))
         killed.kill()
     roles = "SELECT string_agg(rolname, ' ' ORDER BY rolname) FROM pg_roles WHERE rolname IN ('guest', 'keeper', 'known')"
     privileged = roles + " AND (rolcreaterole OR rolbypassrls OR rolcreatedb)"
     owner = "SELECT tableowner FROM pg_tables WHERE tablename = 't'"
     site.start_import(url, "--owner", "known", "--privileged-roles")
     expect("owner and attributes", [target.psql(owner), target.psql(privileged)], ["known", "guest keeper"])
-    site.kunlog("import", "abort", "rights")
-    expect("roles after an abort", site.cluster.psql(roles), "known")
+    site.run("import", "abort", "rights")
+    expect("roles after an abort", site.database.psql(roles), "known")
     site.start_import(url, "--keep-source")
     source.psql("CREATE ROLE late; GRANT SELECT ON t TO late")
-    expect_failure("late has SELECT on table app.t only in the source", lambda: site.kunlog("import", "cut", "rights"))
+    expect_failure("late has SELECT on table app.t only in the source", lambda: site.run("import", "cut", "rights"))
     target.psql("GRANT SELECT ON t TO late")
-    site.kunlog("import", "resume", "rights")
+    site.run("import", "resume", "rights")
     # The cutover waits for this writer after it has copied the roles.
     with psycopg.connect(host=source.host, port=source.port, user=source.user, password=source.password, dbname="rights") as writer:
         writer.execute("LOCK t IN ROW EXCLUSIVE MODE")
         with ThreadPoolExecutor() as pool:
-            cut = pool.submit(site.kunlog, "import", "cut", "rights")
+            cut = pool.submit(site.run, "import", "cut", "rights")
             wait_until("the cutover waits", lambda: source.psql("SELECT 1 FROM pg_proc WHERE proname = 'stop'"))
             writer.execute("ALTER ROLE late CREATEDB")
             writer.commit()
@@ -96,11 +98,11 @@ def postgresql(site: Site) -> None:
     changes = 'REVOKE SELECT ON t FROM late; ALTER TABLE measured OWNER TO late; REVOKE "The, ""staff" FROM clerk'
     target.psql("DROP TABLE later;" + changes)
     expect_failure(
-        "OWNER on table app.measured only in the source; clerk has MEMBER", lambda: site.kunlog("import", "reverse", "rights"))
+        "OWNER on table app.measured only in the source; clerk has MEMBER", lambda: site.run("import", "reverse", "rights"))
     source.psql(changes)
-    site.kunlog("import", "resume", "rights")
+    site.run("import", "resume", "rights")
     site.hand_over("reverse", "rights")
-    wait_until("the manager cleans up after the killed rehearsal", lambda: not site.cluster.psql(SCRATCH))
+    wait_until("the manager cleans up after the killed rehearsal", lambda: not site.database.psql(SCRATCH))
 
 
 MYSQL = """

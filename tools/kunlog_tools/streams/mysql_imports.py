@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pymysql
 
-from kunlog_tools.bench.common import Failure, run
+from kunlog_tools.bench.common import Failure, run, wait_until
 from kunlog_tools.bench.sharded import MariaDBServer
 
-from .site import Site, expect, expect_failure, expect_words, load, query, wait_until
+from .site import Site, expect, expect_failure, expect_words, load, query
 
 Client = Callable[[str], str]
 
@@ -93,7 +93,7 @@ def way_back(site: Site) -> None:
         INSERT INTO parts SELECT * FROM pieces""")
     site.start_import(url, "--keep-source")
     site.hand_over("cut", "back")
-    site.kunlog("table", "split", "back.pieces")
+    site.run("table", "split", "back.pieces")
     writes = "UPDATE pieces SET n = n + 1; UPDATE parts SET n = n + 1"
     writer = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{site.port + 3}", "-uabc", "-pabc", "back", "-e", writes]
     reader = pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="back")
@@ -168,7 +168,7 @@ def values(site: Site) -> None:
     # An open transaction blocks the proof's snapshot, so the cluster keeps the writes.
     with pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="kinds") as blocker:
         blocker.cursor().execute("UPDATE keyless SET a = 0")
-        expect_failure("Writes stay where they were", lambda: site.kunlog("import", "reverse", "kinds"))
+        expect_failure("Writes stay where they were", lambda: site.run("import", "reverse", "kinds"))
     target("INSERT INTO keyless VALUES (9, 'z')")
     site.hand_over("reverse", "kinds")
     expect_same(target, source, COLUMNS)
@@ -212,8 +212,8 @@ def standby(site: Site) -> None:
     with load(insert, dict(os.environ, MYSQL_PWD="abc")):
         site.start_import(url, "--standby", f"mysql://abc@127.0.0.1:{replica.port}/primary_db")
         source("SET sql_log_bin = 0; UPDATE t SET v = -1 WHERE id = 5")
-        expect_failure("(id)=(5) differs", lambda: site.kunlog("import", "cut", "primary_db"))
-        site.kunlog("import", "resync", "primary_db", "t")
+        expect_failure("(id)=(5) differs", lambda: site.run("import", "cut", "primary_db"))
+        site.run("import", "resync", "primary_db", "t")
         site.hand_over("cut", "primary_db")
         expect_same(source, target, {"t": "*"})
     replica.stop()
@@ -235,7 +235,7 @@ def failover(site: Site) -> None:
     source("XA START 'a'; INSERT INTO t VALUES (2); XA END 'a'; XA PREPARE 'a'")
     source("INSERT INTO t VALUES (3)")
     wait_until("the import has a later row", lambda: target("SELECT v FROM t WHERE v = 3"))
-    site.kunlog("import", "pause", "failover")
+    site.run("import", "pause", "failover")
     site.pause()
     source("INSERT INTO t VALUES (4)")
     wait_until("the replica has all rows", lambda: query(new.port, "failover", "SELECT v FROM t WHERE v = 4"))
@@ -243,7 +243,7 @@ def failover(site: Site) -> None:
     old.stop()
     crash(new, old.port)
     source("XA COMMIT 'a'; INSERT INTO t VALUES (5)")
-    site.kunlog("import", "resume", "failover")
+    site.run("import", "resume", "failover")
     site.hand_over("cut", "failover")
     expect("each row, once", target("SELECT v FROM t ORDER BY v").split(), list("12345"))
     new.stop()
@@ -266,16 +266,16 @@ def faults(site: Site) -> None:
     def stops_for(words: str) -> None:
         wait_until("the import stops", lambda: site.state("faults")["is_paused"])
         expect(f"{words!r} is in: {site.state('faults')['problem']}", words in str(site.state("faults")["problem"]), True)
-        site.kunlog("import", "resume", "faults")
-        site.kunlog("import", "watch", "faults")
+        site.run("import", "resume", "faults")
+        site.run("import", "watch", "faults")
     source("XA START 'a'; INSERT INTO t VALUES (2, 2); XA END 'a'; XA PREPARE 'a'")
     site.start_import(url, "--no-wait")
     wait_until("the import names the XA transaction", lambda: "prepared XA" in str(site.state("faults")["problem"]))
     source("XA COMMIT 'a'")
-    site.kunlog("import", "watch", "faults")
+    site.run("import", "watch", "faults")
     source("ALTER TABLE t ADD COLUMN w int")
     stops_for("table faults.t")
-    site.kunlog("import", "pause", "faults")
+    site.run("import", "pause", "faults")
     site.pause()
     source("INSERT INTO t VALUES (3, 3, 3); FLUSH LOGS")
 
@@ -283,13 +283,13 @@ def faults(site: Site) -> None:
         source(f"PURGE BINARY LOGS TO '{source('SHOW MASTER STATUS').split()[0]}'")
         return len(source("SHOW BINARY LOGS").splitlines()) == 1
     wait_until("the binlog is purged", is_purged)
-    site.kunlog("import", "resume", "faults")
+    site.run("import", "resume", "faults")
     stops_for("no longer has the binlog")
     # A prepared transaction prevents the proof, so the cut is given up. Its rows come with its commit, also after a new start.
     source("XA START 'b'; INSERT INTO t VALUES (4, 4, 4); XA END 'b'; XA PREPARE 'b'")
     source("XA START 'c'; INSERT INTO t VALUES (5, 5, 5); XA END 'c'; XA PREPARE 'c'")
     try:
-        expect_failure("Writes stay where they were", lambda: site.kunlog("import", "cut", "faults"))
+        expect_failure("Writes stay where they were", lambda: site.run("import", "cut", "faults"))
         expect("rows of prepared transactions", target("SELECT count(*) FROM t WHERE id > 3"), "0")
     except Failure:
         source("XA ROLLBACK 'b'; XA ROLLBACK 'c'")

@@ -8,8 +8,10 @@ from functools import partial
 import psycopg
 import pymysql
 
+from kunlog_tools.bench.common import wait_until
+
 from . import mysql_imports, postgresql_imports
-from .site import Site, expect, expect_failure, expect_words, wait_until
+from .site import Site, expect, expect_failure, expect_words
 
 
 def expect_finding(site: Site, url: str, *texts: str) -> None:
@@ -26,7 +28,7 @@ def expect_pause(site: Site, name: str, *texts: str) -> None:
 def expect_late_failure(site: Site, name: str, is_waiting: Callable[[], object], commit: Callable[[], object], words: str) -> None:
     """Commits a write for which the cutover waits after its proof."""
     with ThreadPoolExecutor() as pool:
-        cut = pool.submit(site.kunlog, "import", "cut", name)
+        cut = pool.submit(site.run, "import", "cut", name)
         wait_until("the cutover waits", lambda: cut.done() or is_waiting())
         commit()
         expect_failure(words, cut.result)
@@ -59,16 +61,16 @@ def mysql_values(site: Site) -> None:
         write(table, True)
     expect_failure("(id)=(7) has an invalid date", lambda: site.start_import(url))
     write("days", True)
-    site.kunlog("import", "resume", "odd")
+    site.run("import", "resume", "odd")
     expect_pause(site, "odd", "(id)=(7) has the invalid ENUM value")
     write("labels", True)
-    site.kunlog("import", "resync", "odd", "labels")
-    site.kunlog("import", "watch", "odd")
+    site.run("import", "resync", "odd", "labels")
+    site.run("import", "watch", "odd")
     for table in cases:
         write(table, False)
         expect_pause(site, "odd", "(id)=(7)", f"import resync odd odd.{table}")
         write(table, True)
-        site.kunlog("import", "resync", "odd", table)
+        site.run("import", "resync", "odd", table)
         write(table, True)
     site.hand_over("cut", "odd")
     mysql_imports.expect_same(source, target, dict.fromkeys(cases, "*"))
@@ -87,11 +89,11 @@ def mysql_log(site: Site) -> None:
     source("".join(f"SET GLOBAL {name} = {value};" for name, value in settings.items()))
     try:
         site.start_import(url)
-        site.kunlog("import", "pause", "packed")
+        site.run("import", "pause", "packed")
         site.pause()
         source("UPDATE t SET id = 3 WHERE id = 1; DELETE FROM `c.é` WHERE id = 3")
         with ThreadPoolExecutor() as pool:
-            list(pool.map(partial(site.kunlog, "import", "resync", "packed"), ["t", "t"]))
+            list(pool.map(partial(site.run, "import", "resync", "packed"), ["t", "t"]))
         source("""
             TRUNCATE TABLE packed.small; BEGIN; INSERT INTO t (id, v) VALUES (4, repeat('ab', 400000)), (5, repeat('c', 900));
             UPDATE t SET a = id; DELETE FROM t WHERE id = 5; COMMIT""")
@@ -101,7 +103,7 @@ def mysql_log(site: Site) -> None:
         late.cursor().execute("SET sql_log_bin = 0")
         late.cursor().execute("INSERT INTO small VALUES (2)")
         expect_late_failure(site, "packed", lambda: "RENAME" in source("SHOW PROCESSLIST"), late.commit, "packed.small has changed")
-    site.kunlog("import", "resync", "packed", "small")
+    site.run("import", "resync", "packed", "small")
     site.hand_over("cut", "packed")
     mysql_imports.expect_same(source, target, {"t": "id, md5(v), hex(z), f + 0e0, d", "small": "*"})
     expect("defaults", target("INSERT INTO t (id) VALUES (9); SELECT hex(z), hex(b) FROM t WHERE id = 9"), "610062\tFF275C00")
@@ -130,8 +132,8 @@ def postgresql(site: Site) -> None:
     expect_finding(site, url, "(id)=(5) has -0")
     expect_failure("(id)=(5) differs (only in a generated column", lambda: site.start_import(url, "--keep-source"))
     source.psql("UPDATE g SET id = id")
-    site.kunlog("import", "resume", "odd_rows")
-    site.kunlog("import", "watch", "odd_rows")
+    site.run("import", "resume", "odd_rows")
+    site.run("import", "watch", "odd_rows")
     names += ["child", "h"]
     inserts = "".join(f"INSERT INTO {name} SELECT FROM generate_series(1, 20);" for name in names)
 
@@ -148,9 +150,9 @@ def postgresql(site: Site) -> None:
         expect_late_failure(
             site, "odd_rows", lambda: site.state("odd_rows")["state"] == "cutting", lambda: late.execute(unlogged),
             "has changed since the proof")
-    site.kunlog("import", "resync", "odd_rows", "T")
+    site.run("import", "resync", "odd_rows", "T")
     site.hand_over("cut", "odd_rows")
-    site.kunlog("table", "split", target.psql("""SELECT '"T"'::regclass::oid"""), "--into", "4")
+    site.run("table", "split", target.psql("""SELECT '"T"'::regclass::oid"""), "--into", "4")
     target.psql('TRUNCATE h1; UPDATE "T" SET "I.d" = "I.d" + 100000;' + inserts)
     wait_until("the source has the rows", is_equal)
     site.hand_over("reverse", "odd_rows")

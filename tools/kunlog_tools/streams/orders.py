@@ -47,15 +47,15 @@ def changes(database: Database) -> list[str]:
 
 
 def statements(site: Site) -> None:
-    for server in (site.cluster, site.postgresql):
+    for server in (site.database, site.postgresql):
         server.psql("CREATE DATABASE orders")
-    cluster, reference = both = [other_database(server, "orders") for server in (site.cluster, site.postgresql)]
+    cluster, reference = both = [other_database(server, "orders") for server in (site.database, site.postgresql)]
     for database in both:
         database.psql(TABLES)
         database.psql("SELECT pg_create_logical_replication_slot('orders', 'pgoutput')")
 
     def reshape(verb: str, table: str, *options: str) -> None:
-        site.kunlog("table", verb, cluster.psql(f"SELECT '{table}'::regclass::oid"), *options)
+        site.run("table", verb, cluster.psql(f"SELECT '{table}'::regclass::oid"), *options)
     for table in ("t", "parent"):
         reshape("split", table, "--into", "4", "--spread")
     for statement in STATEMENTS:

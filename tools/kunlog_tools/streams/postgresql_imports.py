@@ -8,10 +8,10 @@ from contextlib import contextmanager
 
 import psycopg
 
-from kunlog_tools.bench.common import Failure, run
+from kunlog_tools.bench.common import Failure, run, wait_until
 from kunlog_tools.bench.postgresql import Database, newest_postgresql, scratch_postgresql
 
-from .site import Site, expect, expect_failure, load, other_database, wait_until
+from .site import Site, expect, expect_failure, load, other_database
 
 PGBENCH = ["pgbench_accounts", "pgbench_branches", "pgbench_tellers", "pgbench_history"]
 
@@ -42,7 +42,7 @@ def pair(site: Site, name: str) -> tuple[Database, Database, str]:
     wait_until("PostgreSQL answers", lambda: site.postgresql.psql("SELECT 1"))
     site.postgresql.psql(f"CREATE DATABASE {name}")
     url = f"postgresql://abc@127.0.0.1:{site.postgresql.port}/{name}"
-    return other_database(site.postgresql, name), other_database(site.cluster, name), url
+    return other_database(site.postgresql, name), other_database(site.database, name), url
 
 
 @contextmanager
@@ -69,7 +69,7 @@ def under_load(site: Site) -> None:
         site.start_import(url, "--keep-source", "--no-wait")
         wait_until("rows are copied", lambda: site.state("bench")["state"] != "planned")
         site.kill("manager-1")
-        site.kunlog("import", "watch", "bench")
+        site.run("import", "watch", "bench")
         for disturb in (lambda: site.kill_leader(1), lambda: crash(source), lambda: site.kill("manager-1")):
             disturb()
             site.pause()
@@ -142,8 +142,8 @@ def values(site: Site) -> None:
     source.psql("ALTER TABLE keyless ADD COLUMN late int; INSERT INTO keyless VALUES (0)")
     wait_until("the import stops", lambda: site.state("shop")["is_paused"])
     expect("the problem names the table", "public.keyless" in str(site.state("shop")["problem"]), True)
-    site.kunlog("import", "resume", "shop")
-    site.kunlog("import", "watch", "shop")
+    site.run("import", "resume", "shop")
+    site.run("import", "watch", "shop")
     changes = insert + """; UPDATE kinds SET f = 2 WHERE id = 2; UPDATE "Other"."Child" SET u = u + 10;
         DELETE FROM kinds WHERE id = (SELECT min(id) FROM kinds WHERE id <> 2); UPDATE parts SET id = id + 7; TRUNCATE keyless;
         INSERT INTO keyless VALUES (1, '{}'), (1, '{}'), (2, NULL); UPDATE keyless SET late = 5 WHERE a = 2;
@@ -159,7 +159,7 @@ def values(site: Site) -> None:
     source.psql(changes)
     # Some tables, and an abort.
     site.start_import(url, "--table", "audit", "--database", "audits")
-    expect_same(source, other_database(site.cluster, "audits"), ["audit"])
-    site.kunlog("import", "abort", "audits")
-    expect("databases", site.cluster.psql("SELECT count(*) FROM pg_database WHERE datname = 'audits'"), "0")
+    expect_same(source, other_database(site.database, "audits"), ["audit"])
+    site.run("import", "abort", "audits")
+    expect("databases", site.database.psql("SELECT count(*) FROM pg_database WHERE datname = 'audits'"), "0")
     expect("slots", source.psql("SELECT count(*) FROM pg_replication_slots"), "0")

@@ -4,8 +4,10 @@ from functools import partial
 
 import pymysql
 
+from kunlog_tools.bench.common import wait_until
+
 from . import mysql_imports, postgresql_imports
-from .site import Site, expect, expect_failure, wait_until
+from .site import Site, expect, expect_failure
 
 
 def mariadb(site: Site) -> None:
@@ -20,11 +22,11 @@ def mariadb(site: Site) -> None:
         GRANT INSERT ON proved.* TO reader; GRANT SELECT ON ids TO reader""")
     site.start_import(url, "--keep-source")
     source("SET sql_log_bin = 0; UPDATE t SET v = 'secret' WHERE id = 777")
-    expect_failure("table proved.t: the row with key (id)=(777) differs", lambda: site.kunlog("import", "cut", "proved"))
+    expect_failure("table proved.t: the row with key (id)=(777) differs", lambda: site.run("import", "cut", "proved"))
     expect("the problem shows a value", "secret" in str(site.state("proved")), False)
     source("DELETE FROM t WHERE id = 1")
-    expect_failure("has no table other", lambda: site.kunlog("import", "resync", "proved", "other", "t"))
-    site.kunlog("import", "resume", "proved")
+    expect_failure("has no table other", lambda: site.run("import", "resync", "proved", "other", "t"))
+    site.run("import", "resume", "proved")
     site.hand_over("cut", "proved")
     expect("the proof", str(site.state("proved")["proof"]).split(" at ")[0], "21000 rows of 2 tables equal")
     expect("the mended rows", target("SELECT v FROM t WHERE id = 777; SELECT * FROM child"), "secret\n2")
@@ -36,12 +38,12 @@ def mariadb(site: Site) -> None:
             (2, "event e is defined differently on the two sides; procedure p is defined differently"),
             (1, "reader has INSERT on the database only in the source; reader has SELECT on table t (v) only in the source")]:
         source(programs.format(number))
-        expect_failure(words, lambda: site.kunlog("import", "reverse", "proved"))
-        site.kunlog("import", "resume", "proved")
+        expect_failure(words, lambda: site.run("import", "reverse", "proved"))
+        site.run("import", "resume", "proved")
     site.mariadb.query("USE proved;" + revokes)
     source("DELETE FROM child__moved")
-    expect_failure("(id)=(2) is missing in the source", lambda: site.kunlog("import", "reverse", "proved"))
-    site.kunlog("import", "resync", "proved", "child")
+    expect_failure("(id)=(2) is missing in the source", lambda: site.run("import", "reverse", "proved"))
+    site.run("import", "resync", "proved", "child")
     site.hand_over("reverse", "proved")
     expect("the mended row", source("SELECT * FROM child"), "2")
 
@@ -53,14 +55,14 @@ def postgresql(site: Site) -> None:
     source.psql(table + rate.format(19))
     site.start_import(url, "--keep-source")
     source.psql("DROP TABLE t;" + table + rate.format(21))
-    expect_failure("table public.t was replaced", lambda: site.kunlog("import", "cut", "swapped"))
+    expect_failure("table public.t was replaced", lambda: site.run("import", "cut", "swapped"))
     expect("the function is named", "function public.rate was altered" in str(site.state("swapped")["problem"]), True)
-    site.kunlog("import", "resume", "swapped")
-    site.kunlog("import", "watch", "swapped")
+    site.run("import", "resume", "swapped")
+    site.run("import", "watch", "swapped")
     target.psql("DELETE FROM t WHERE id = 1")
     source.psql("UPDATE t SET v = 5")
     wait_until("the import stops", lambda: "resync swapped public.t" in str(site.state("swapped")["problem"]))
-    site.kunlog("import", "resync", "swapped", "public.t")
+    site.run("import", "resync", "swapped", "public.t")
     source.psql("COMMENT ON TABLE t IS 'late'")
     site.hand_over("cut", "swapped")
     expect("the comment", target.psql("SELECT obj_description('t'::regclass)"), "late")
@@ -68,11 +70,11 @@ def postgresql(site: Site) -> None:
     expect("rows and function", target.psql("SELECT sum(v) + rate() FROM t"), "31")
     target.psql(rate.format(7) + "ALTER TABLE t ALTER v SET DEFAULT 1")
     source.psql("ALTER TABLE t ALTER v SET DEFAULT 2; CREATE UNIQUE INDEX further ON t (v, id)")
-    expect_failure("function public.rate was altered in the cluster", lambda: site.kunlog("import", "reverse", "swapped"))
+    expect_failure("function public.rate was altered in the cluster", lambda: site.run("import", "reverse", "swapped"))
     for words in ("column public.t.v is defined differently", "index public.t.further was created in the source"):
         expect(words, words in str(site.state("swapped")["problem"]), True)
     source.psql(rate.format(7) + "ALTER TABLE t ALTER v SET DEFAULT 1; DROP INDEX further")
-    site.kunlog("import", "resume", "swapped")
+    site.run("import", "resume", "swapped")
     site.hand_over("reverse", "swapped")
 
 
@@ -86,7 +88,7 @@ def many_tables(site: Site) -> None:
     site.kill("manager-1")
     expect_failure("doesn't exist", lambda: source("INSERT INTO t99 VALUES ()"))
     target("INSERT INTO t99 VALUES ()")
-    site.kunlog("import", "reverse", "many")
+    site.run("import", "reverse", "many")
     expect("the next id", source("SELECT id FROM t99"), "42")
     expect_failure("doesn't exist", lambda: target("INSERT INTO t99 VALUES ()"))
     target("RENAME TABLE t1__moved TO t1")

@@ -12,10 +12,10 @@ from typing import Any
 import psycopg
 import pymysql
 
-from kunlog_tools.bench.common import Failure
+from kunlog_tools.bench.common import Failure, wait_until
 
 from . import mysql_imports, postgresql_imports
-from .site import Site, expect, wait_until
+from .site import Site, expect
 
 ROWS = 120_000
 WRITERS = 3
@@ -72,7 +72,7 @@ def interrupt(site: Site, name: str, url: str, connect: Callable[[], Any], disco
         finally:
             done.set()
         expect("the writers' errors", [one.exception() for one in writers], [None] * WRITERS)
-    site.kunlog("import", "watch", name)
+    site.run("import", "watch", name)
     expect("the progress", seen, sorted(seen))
     expect(f"{copied()} bytes were loaded, of about 15.5 MB", copied() < 17_000_000, True)
     site.hand_over("cut", name)

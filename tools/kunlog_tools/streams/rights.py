@@ -49,10 +49,10 @@ def answers(ask: Asker, users: Sequence[str], statements: Sequence[str]) -> set[
 
 def expect_pause(site: Site, request: str, name: str, *named: str) -> str:
     """Resumes the import, and returns its problem."""
-    expect_failure(named[0], lambda: site.kunlog("import", request, name))
+    expect_failure(named[0], lambda: site.run("import", request, name))
     problem = str(site.state(name)["problem"])
     expect_words(problem, *named)
-    site.kunlog("import", "resume", name)
+    site.run("import", "resume", name)
     return problem
 
 
@@ -92,11 +92,11 @@ def postgresql(site: Site) -> None:
     site.hand_over("cut", "same")
     target.psql("SET ROLE p1; ALTER ROLE p1 RESET ALL")
     expect("answers of one side only", sorted(all_answers(target) ^ wanted), [])
-    site.cluster.psql("CREATE USER native PASSWORD 'abc'; CREATE SEQUENCE numbers")
+    site.database.psql("CREATE USER native PASSWORD 'abc'; CREATE SEQUENCE numbers")
     for user, sql, answer in [
             ("native", "CREATE SCHEMA n", []), ("native", "SELECT nextval('numbers')", [(1,)]),
             ("p1", "SELECT nextval('numbers')", REFUSED), ("p1", "ALTER ROLE p1 RESET kunlog_access.strict", REFUSED)]:
-        expect(f"{user}: {sql}", ask_postgresql(site.cluster, user, sql), answer)
+        expect(f"{user}: {sql}", ask_postgresql(site.database, user, sql), answer)
     for side in source, target:
         side.psql("""ALTER ROLE p3 SET TimeZone = 'Asia/Tokyo'; COMMENT ON TABLE own.r IS 'both';
             COMMENT ON FUNCTION own.plain IS 'both'; COMMENT ON POLICY one ON own.r IS 'both'""")
@@ -122,10 +122,10 @@ def postgresql_definitions(site: Site) -> None:
     site.start_import(url, "--keep-source")
     source.psql("ALTER SEQUENCE s OWNED BY u.id")
     expect_pause(site, "cut", "defined", "sequence public.s")
-    site.kunlog("import", "watch", "defined")
+    site.run("import", "watch", "defined")
     source.psql("CREATE STATISTICS pair ON id, k FROM t")
     expect_pause(site, "cut", "defined", "statistics object public.t.pair")
-    site.kunlog("import", "watch", "defined")
+    site.run("import", "watch", "defined")
     source.psql('ALTER ROLE "O.é" RENAME TO heir; CREATE ROLE "O.é"')
     expect_pause(site, "cut", "defined", "heir has OWNER")
     target.psql("ALTER TABLE t OWNER TO heir")
@@ -133,7 +133,7 @@ def postgresql_definitions(site: Site) -> None:
         "DOMAIN d", "PROCEDURE p", "POLICY y ON t", "INDEX t_pkey", "SEQUENCE s", "SCHEMA public", "COLUMN t.k",
         "STATISTICS pair", "CONSTRAINT t_pkey ON t", "CONSTRAINT k ON DOMAIN d"]
     source.psql("COMMENT ON TABLE t IS NULL;" + "".join(f"COMMENT ON {one} IS 'it''s\n\\';" for one in commented))
-    expect_failure("refuses the comment on constraint k on domain public.d", lambda: site.kunlog("import", "cut", "defined"))
+    expect_failure("refuses the comment on constraint k on domain public.d", lambda: site.run("import", "cut", "defined"))
     site.hand_over("cut", "defined")
     comments = "SELECT count(*), obj_description('t'::regclass) FROM pg_description WHERE description = 'it''s\n\\'"
     expect("the comments", target.psql(comments), "9|")

@@ -1,6 +1,5 @@
 """A quick start, and the other servers of a check."""
 
-import json
 import os
 import signal
 import subprocess
@@ -12,9 +11,10 @@ from contextlib import ExitStack, contextmanager
 from functools import cached_property
 from pathlib import Path
 
-from kunlog_tools.bench.common import Failure, run
+from kunlog_tools.bench.common import Failure, progress, run, wait_until
 from kunlog_tools.bench.postgresql import Database, newest_postgresql, scratch_postgresql
-from kunlog_tools.bench.sharded import MariaDBServer, quick_start
+from kunlog_tools.bench.sharded import MariaDBServer
+from kunlog_tools.cluster import TOLERATE_STALLS, Cluster, send_signal
 
 
 def expect(what: str, found: object, wanted: object) -> None:
@@ -34,19 +34,6 @@ def expect_failure(words: str, action: Callable[[], object]) -> None:
             return
         raise Failure(f"an error lacks {words!r}: {failure}") from None
     raise Failure(f"no error with {words!r}")
-
-
-def wait_until(what: str, condition: Callable[[], object], seconds: float = 60) -> None:
-    """A Failure of the condition counts as no: its server may just have been killed."""
-    deadline, reason = time.monotonic() + seconds, ""
-    while time.monotonic() < deadline:
-        try:
-            if condition():
-                return
-        except Failure as failure:
-            reason = str(failure)
-        time.sleep(0.1)
-    raise Failure(f"not within {seconds:.0f} s: {what} {reason}")
 
 
 def query(port: int, database: str, sql: str) -> str:
@@ -70,16 +57,17 @@ def load(command: list[str], environment: dict[str, str] | None = None) -> Itera
             os.killpg(process.pid, signal.SIGKILL)
 
 
-class Site(ExitStack):
+class Site(Cluster, ExitStack):
     def __init__(
         self, program: str, seconds: float, mysqld: str | None = None, loops: int = 2, tolerates_stalls: bool = False
     ) -> None:
-        super().__init__()
-        self.program, self.seconds, self.mysqld = program, seconds, mysqld
+        ExitStack.__init__(self)
+        self.seconds, self.mysqld = seconds, mysqld
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-streams-", dir="/var/tmp")))
         self.folder.chmod(0o755)
-        self.data, self.port = self.enter_context(quick_start(program, str(self.folder), loops, tolerates_stalls))
-        self.cluster = Database("kunlog", "127.0.0.1", self.port, "abc", "abc", "postgres")
+        super().__init__(program, str(self.folder / "kunlog"), loops, timeout_seconds=180)
+        progress("starting Kunlog …")
+        self.enter_context(self.running(*self.fresh_options(), *TOLERATE_STALLS * tolerates_stalls))
         self.password_file = self.folder / "password"
         self.password_file.write_text("abc\n")
 
@@ -102,43 +90,32 @@ class Site(ExitStack):
         server.query("SET sql_log_bin = 0; CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc")
         return server
 
-    def kunlog(self, *arguments: str) -> str:
-        return run([self.program, *arguments, "--data", self.data], timeout=180)
-
     def pause(self) -> None:
         time.sleep(self.seconds)
 
-    def kill(self, name: str) -> None:
-        """The quick start starts it again."""
-        def pid() -> int | None:
-            processes = json.loads(self.kunlog("quickstart", "status", "--json"))["processes"]
-            return next(one.get("pid") for one in processes if one["name"] == name)
-        wait_until(f"{name} runs", pid)
-        os.kill(pid() or 1 << 30, signal.SIGKILL)
+    def kill(self, *names: str) -> None:
+        """Waits for nodes that have not come back from an earlier kill."""
+        send_signal(wait_until(f"{', '.join(names)} runs", lambda: self.pids_of(*names)), signal.SIGKILL)
 
     def metrics(self, name: str) -> str:
-        processes = json.loads(self.kunlog("quickstart", "status", "--json"))["processes"]
-        port = next(one["ports"]["metrics"] for one in processes if one["name"] == name)
+        port = self.processes()[name]["ports"]["metrics"]
         with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=10) as answer:
             return str(answer.read().decode())
 
     def kill_leader(self, shard: int) -> None:
-        def leader() -> str:
-            return json.loads(self.kunlog("cluster", "status", "--json"))["shards"][shard - 1].get("leader", "")
-        wait_until(f"shard {shard} has a leader", leader)
-        self.kill(leader())
+        self.kill(wait_until(f"shard {shard} has a leader", lambda: self.status()["shards"][shard - 1].get("leader")))
 
     # Imports.
 
     def start_import(self, url: str, *options: str) -> str:
-        return self.kunlog("import", "start", url, "--password-file", str(self.password_file), *options)
+        return self.run("import", "start", url, "--password-file", str(self.password_file), *options)
 
     def state(self, name: str) -> dict[str, object]:
-        return next(one for one in json.loads(self.kunlog("import", "list", "--json")) if one["name"] == name)
+        return next(one for one in self.document("import", "list") if one["name"] == name)
 
     def hand_over(self, request: str, name: str) -> None:
         """Cuts or reverses."""
-        self.kunlog("import", request, name)
+        self.run("import", request, name)
         stood = self.state(name)["stop_milliseconds"]
         if not isinstance(stood, int) or not 0 < stood < 3000:
             raise Failure(f"writes stood for {stood} ms")

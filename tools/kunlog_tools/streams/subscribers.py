@@ -9,11 +9,11 @@ from functools import partial
 from pathlib import Path
 
 from kunlog_tools import ROOT
-from kunlog_tools.bench.common import Failure, run
+from kunlog_tools.bench.common import Failure, run, wait_until
 from kunlog_tools.bench.postgresql import Database, newest_postgresql
 
 from .postgresql_imports import expect_same
-from .site import Site, expect, expect_failure, load, other_database, wait_until
+from .site import Site, expect, expect_failure, load, other_database
 
 TRANSFER = r"""
 \set a random(1, 100)
@@ -29,7 +29,7 @@ UPDATE east SET visits = visits + 1 WHERE id = :b;
 
 def subscription(site: Site) -> None:
     """PostgreSQL's own subscriber: its total must be right in every read."""
-    cluster = site.cluster
+    cluster = site.database
     site.postgresql.psql("CREATE DATABASE subscriber")
     subscriber = other_database(site.postgresql, "subscriber")
     tables = """
@@ -62,8 +62,8 @@ def subscription(site: Site) -> None:
             cluster.psql("UPDATE chosen SET v = 13 - v WHERE id < 3")
             for disturb in (
                     lambda: site.kill_leader(1), lambda: site.kill("compute-2"),
-                    lambda: site.kunlog("table", "move", "west", "--to", "1"),
-                    lambda: site.kunlog("table", "split", "east"), lambda: site.kill_leader(2)):
+                    lambda: site.run("table", "move", "west", "--to", "1"),
+                    lambda: site.run("table", "split", "east"), lambda: site.kill_leader(2)):
                 disturb()
                 site.pause()
         finally:
@@ -160,7 +160,7 @@ def messages(site: Site) -> None:
     """The same statements must give the same messages as on PostgreSQL, also after a pause."""
     streams = []
     places = [f"WITH (shard = {shard})" for shard in (1, 2, "all")]
-    for server, options in ((site.postgresql, ["", "", ""]), (site.cluster, places)):
+    for server, options in ((site.postgresql, ["", "", ""]), (site.database, places)):
         server.psql("CREATE DATABASE messages")
         database = other_database(server, "messages")
         database.psql("""
@@ -186,8 +186,8 @@ def messages(site: Site) -> None:
 
 def moved_rows(site: Site) -> None:
     """Rows that change their partition leave before they arrive, also in a transaction that does not fit in memory."""
-    site.cluster.psql("CREATE DATABASE moved")
-    database = other_database(site.cluster, "moved")
+    site.database.psql("CREATE DATABASE moved")
+    database = other_database(site.database, "moved")
     database.psql("""
         CREATE TABLE parts (id int, side int, filler text, PRIMARY KEY (id, side)) PARTITION BY LIST (side);
         CREATE TABLE one PARTITION OF parts FOR VALUES IN (1) WITH (shard = 1);
@@ -211,11 +211,11 @@ def moved_rows(site: Site) -> None:
 
 def split_tables(site: Site) -> None:
     """Keys that pass between pieces are given up before they are taken, and the functions of slots return the same stream."""
-    site.cluster.psql("CREATE DATABASE pieces")
-    database = other_database(site.cluster, "pieces")
+    site.database.psql("CREATE DATABASE pieces")
+    database = other_database(site.database, "pieces")
     database.psql("CREATE TABLE seat (id int PRIMARY KEY, n int UNIQUE); CREATE PUBLICATION everything FOR ALL TABLES")
     database.psql("INSERT INTO seat SELECT g * 100, g FROM generate_series(1, 8) g")
-    site.kunlog("table", "split", database.psql("SELECT 'seat'::regclass::oid"), "--into", "4")
+    site.run("table", "split", database.psql("SELECT 'seat'::regclass::oid"), "--into", "4")
     database.psql("SELECT pg_create_logical_replication_slot('pieces', 'pgoutput')")
 
     def kinds(verb: str) -> str:
@@ -234,8 +234,8 @@ def split_tables(site: Site) -> None:
 
 def slots(site: Site) -> None:
     """A slot that falls behind shows its lag, and is invalidated at the limit."""
-    site.cluster.psql("CREATE DATABASE slots")
-    database = other_database(site.cluster, "slots")
+    site.database.psql("CREATE DATABASE slots")
+    database = other_database(site.database, "slots")
     database.psql("CREATE TABLE filler (t text); CREATE PUBLICATION everything FOR ALL TABLES")
     database.psql("CREATE ROLE plain LOGIN PASSWORD 'abc'")
     plain = Database("kunlog", database.host, database.port, "plain", "abc", "slots")
@@ -245,7 +245,7 @@ def slots(site: Site) -> None:
     database.psql("SELECT pg_create_logical_replication_slot('behind', 'pgoutput')")
     wait_until("the temporary slot is gone", lambda: database.psql("SELECT slot_name FROM pg_replication_slots") == "behind")
     database.psql("INSERT INTO filler SELECT repeat('x', 1000) FROM generate_series(1, 2000)")
-    expect("its lag", json.loads(site.kunlog("cluster", "status", "--json"))["slots"][0]["lag_bytes"] // 1_000_000, 2)
+    expect("its lag", json.loads(site.run("cluster", "status", "--json"))["slots"][0]["lag_bytes"] // 1_000_000, 2)
     expect("its metric", 'kunlog_storage_slot_lag_bytes{slot="behind"}' in site.metrics("storage-1-1"), True)
     database.psql("ALTER SYSTEM SET max_slot_wal_keep_size = '1MB'")
     wait_until("the slot is lost", lambda: database.psql("SELECT wal_status FROM pg_replication_slots") == "lost")
@@ -259,7 +259,7 @@ def debezium(site: Site) -> None:
     if not (environment / "bin/python").exists():
         run([sys.executable, "-m", "venv", str(environment)])
     run([str(environment / "bin/python"), "-m", "pip", "install", "-q", "pydbzengine", "psycopg[binary]"])
-    site.cluster.psql("CREATE DATABASE debezium")
+    site.database.psql("CREATE DATABASE debezium")
     job = Path(__file__).resolve().with_name("debezium_job.py")
     # The connector writes logs/pydbzengine.log into its working directory.
     run([str(environment / "bin/python"), str(job), str(site.port), str(site.folder)], cwd=site.folder, timeout=300)
