@@ -44,6 +44,14 @@ extension FirstLane {
       try check(try Cluster(backupArchive: "\(Self.folder)/\(release)/data.tar.xz"), release)
     }
 
+    /// Release 11a5c3b ran `load.sql` and `load.mysql` as a program of level 17. After the upgrade, which filled every
+    /// `sql.former_…` setting, it ran `write.sql` and `write.mysql`. It also gave the expected answers, from the same backup.
+    @Test func `Objects from level 17 keep the functions that their indexes and generated columns were written with`()
+      throws
+    {
+      try check(try Cluster(backupArchive: "\(Self.folder)/upgraded/data.tar.xz"), "upgraded")
+    }
+
     private func check(_ cluster: Cluster, _ release: String) throws {
       let files = "\(Self.folder)/\(release)"
       let answer = try Program.run(
