@@ -13,7 +13,7 @@ extension Image {
   /// Whether stored values of the type may hold the same object in several forms: under its names, or as an oid.
   package func mixesNamesAndOIDs(_ type: SQLType) -> Bool {
     type.holdsNames
-      && type.hasPart { hasFormerOIDs ? $0.composite != nil : hasOIDsInArrays && $0.isArray && $0.holdsNames }
+      && type.hasPart { hasFormerOIDs ? $0.composite != nil : $0.isArray && $0.holdsNames }
   }
 
   /// Whether an equal key can have other bytes.
