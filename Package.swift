@@ -25,6 +25,12 @@ let movableFunctions = inRelease("-Xfrontend", "-function-sections")
 /// For what runs seldom. It builds four times as fast as optimized code.
 let unoptimized = inRelease("-Onone")
 
+/// For a large target in the quick build: only the files that a change concerns are compiled again. A change of another target's
+/// interface compiles all of them.
+let incremental = inRelease(
+  "-no-whole-module-optimization", "-incremental", "-disable-incremental-imports", "-enable-batch-mode",
+  "-driver-batch-count", "2")
+
 /// For what is not on the path of each row or each prepared statement. It builds in little more than half the time, because it also
 /// skips the optimizer's slowest passes. A compiler that does not know a pass ignores its name.
 let optimizedForSize =
@@ -61,14 +67,15 @@ let linking: [LinkerSetting] = [
 /// is compiled for it, so that the tests, which cannot be linked in this way, can share all others.
 let staticLibraries = "-static-stdlib"
 
-/// A target of this package. `settings` apply only to the optimized build.
+/// A target of this package. `settings` are for the optimized build, and `quick` for the other.
 func target(
-  _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = []
+  _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = [],
+  quick: [SwiftSetting] = unoptimized
 ) -> Target {
   let isCovered = covered.contains(name)
   return .target(
     name: name, dependencies: dependencies,
-    swiftSettings: strict + steadyInterface + (isQuick ? unoptimized : unchecked + movableFunctions + settings)
+    swiftSettings: strict + steadyInterface + (isQuick ? quick : unchecked + movableFunctions + settings)
       + (isCovered ? inRelease("-profile-generate", "-profile-coverage-mapping") : []),
     linkerSettings: isCovered ? [.unsafeFlags(["-profile-generate"])] : [])
 }
@@ -271,7 +278,7 @@ let package = Package(
         target(
           "SQLPlan",
           ["CatalogLists", "MySQLParser", "MySQLValues", "RareMySQL", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"],
-          optimizedForSize),
+          optimizedForSize, quick: unoptimized + incremental),
         target(
           "SystemCatalog",
           ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
@@ -723,7 +730,7 @@ let package = Package(
           "MySQLClient", "StorageModel", "StorageNode", "StorageWire", "Wrapper", arguments, logging,
           .product(name: "TOMLKit", package: "TOMLKit"),
         ],
-        swiftSettings: strict + unoptimized + inRelease(staticLibraries) + (isQuick ? [.define("QUICK")] : unchecked),
+        swiftSettings: strict + unoptimized + inRelease(staticLibraries) + (isQuick ? incremental + [.define("QUICK")] : unchecked),
         linkerSettings: linking + [.unsafeFlags([staticLibraries], .when(configuration: .release))]),
       tests("SimulatorTests", ["SegmentedLog", "Simulator"]),
     ],

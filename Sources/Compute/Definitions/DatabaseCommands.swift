@@ -51,8 +51,9 @@ struct DatabaseCommands {
     let classes = (locales["lc_ctype"] ?? locales["locale"] ?? inherited.characterClasses).flatMap {
       plain.contains($0) && session.image.featureLevel >= FeatureLevel.textSearch ? $0 : nil
     }
-    let order = (locales["icu_locale"] ?? locales["lc_collate"] ?? locales["locale"] ?? inherited.collate).flatMap {
-      (plain + [""]).contains(String($0.prefix { $0 != "." })) ? nil : $0
+    let named: String? = locales["icu_locale"] ?? locales["lc_collate"] ?? locales["locale"]
+    let order = (named ?? inherited.collate).flatMap { (name: String) -> String? in
+      (plain + [""]).contains(String(name.prefix { $0 != "." })) ? nil : name
     }
     let language = order.flatMap {
       session.image.featureLevel >= FeatureLevel.applications ? Planner.collation($0, true) : nil

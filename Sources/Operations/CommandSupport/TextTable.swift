@@ -7,13 +7,16 @@ package struct TextTable {
   package mutating func add(_ row: [String]) { rows.append(row) }
 
   package var text: String {
-    let widths = (0..<(rows.map(\.count).max() ?? 0)).map { column in
-      rows.map { column < $0.count ? $0[column].count : 0 }.max() ?? 0
+    var widths = [Int](repeating: 0, count: rows.map(\.count).max() ?? 0)
+    for row in rows {
+      for (column, cell) in row.enumerated() { widths[column] = max(widths[column], cell.count) }
     }
     return rows.map { row in
       var line = ""
       for (column, cell) in row.enumerated() {
-        line += column == row.count - 1 ? cell : cell + String(repeating: " ", count: widths[column] - cell.count + 2)
+        let blanks: Int = widths[column] - cell.count + 2
+        line += cell
+        if column < row.count - 1 { line += String(repeating: " ", count: blanks) }
       }
       return line
     }.joined(separator: "\n")

@@ -1,7 +1,7 @@
 import Metadata
 import StreamFormats
 
-/// Decides a keeper's next step from what it sees (docs/design/mysql-replication.md).
+/// Decides a keeper's next step from what it sees (docs/design/mysql-shards.md).
 ///
 /// - In each term the server is first detached: it is read-only, has no source, and has applied all that it has received.
 /// - Only then it votes, leads, or gets that term's primary as its source.

@@ -1,6 +1,6 @@
 import Metadata
 
-/// The manager's policy for one MySQL shard: when an election begins, and who wins it (docs/design/mysql-replication.md).
+/// The manager's policy for one MySQL shard: when an election begins, and who wins it (docs/design/mysql-shards.md).
 ///
 /// Only the quorum and the order of votes matter for safety. All times here decide when, and among equally safe choices.
 package struct PrimaryElection: Sendable {

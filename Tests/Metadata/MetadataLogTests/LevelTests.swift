@@ -50,7 +50,8 @@ import Testing
     var image = try LogFixture(understands: 17).leader.image
     let request = AppendRequest(principal: "tester", commands: [.setSetting(name: "a", value: "b")])
     image.apply(.featureLevelRaised(20), at: 2)
-    let refusal = #expect(throws: Rejection.self) { [image] in try decide(request, image).get() }
+    let decided = decide(request, image)
+    let refusal = #expect(throws: Rejection.self) { try decided.get() }
     #expect(refusal?.message.contains("level 20, which no release has: start all nodes with release 11a5c3b") == true)
     image.apply(.featureLevelRaised(29), at: 3)
     #expect(try decide(request, image).get() == [.settingChanged(name: "a", value: "b")])

@@ -5,7 +5,7 @@
   tables    a table that is restored by itself has the same definition and rows
 
 It starts its own clusters. The exit status is 0 without a finding, 1 with one, and 2 if the check could not run.
-docs/testing/audit.md says more.
+docs/testing/checks.md says more.
 """
 
 import argparse

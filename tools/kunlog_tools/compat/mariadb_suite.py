@@ -1,4 +1,4 @@
-"""Gives MariaDB's own test files to MariaDB and to Kunlog. docs/testing/mariadb-suite.md has the rules."""
+"""Gives MariaDB's own test files to MariaDB and to Kunlog. docs/testing/checks.md has the rules."""
 
 import argparse
 import json

@@ -1,1 +1,1 @@
-"""The code of tools/check-lives; docs/testing/lives.md describes it."""
+"""The code of tools/check-lives; docs/testing/checks.md describes it."""

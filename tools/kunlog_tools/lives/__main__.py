@@ -1,7 +1,7 @@
 """Generates lives of tables, and compares Kunlog's answers and rows with those of PostgreSQL 15 or MariaDB 10.11.
 
 It starts a quick start and a scratch reference server, unless --port and --reference-port name running ones. The exit status
-is 0 without a finding, 1 with one, and 2 if the check could not run. docs/testing/lives.md says more.
+is 0 without a finding, 1 with one, and 2 if the check could not run. docs/testing/checks.md says more.
 """
 
 import argparse

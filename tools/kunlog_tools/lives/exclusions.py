@@ -2,7 +2,7 @@
 
 No `Exclusion` leaves the servers with different rows: each covers a step that at least one server refuses, and that takes effect on
 neither. The life goes on, so later steps compare the rows. Some of the constants and functions do avoid cases in which rows would
-differ; docs/testing/lives.md lists them.
+differ; docs/testing/checks.md lists them.
 """
 
 import re

@@ -1,7 +1,7 @@
 """Random transactions by real SQL through many sessions, while processes of the cluster are killed; every answer is checked.
 
 Starts a cluster of its own in --data, and ends with status 0 where all was right, with 1 and the history around the fault where
-something was not. docs/testing/sessions.md tells how to read that. Status 77: skipped, because namespaces cannot be made.
+something was not. docs/testing/checks.md tells how to read that. Status 77: skipped, because namespaces cannot be made.
 """
 
 from __future__ import annotations

@@ -198,7 +198,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     parser.add_argument("--long", action="store_true", help="all long tests: moves, installation, console, imports")
     kind = parser.add_mutually_exclusive_group()
     kind.add_argument("--optimized", action="store_true", help="on the optimized build, as with --all, --long and counts")
-    kind.add_argument("--debug", action="store_true", help="on the quick build also with --long; leaves out the share's long checks")
+    kind.add_argument("--debug", action="store_true", help="on the quick build also with --long; no mutants")
     parser.add_argument("--keep-going", action="store_true", help="starts the other checks also after one has failed")
     arguments = parser.parse_args(words)
     if unknown := set(arguments.names) - {*test_targets(), *others}:

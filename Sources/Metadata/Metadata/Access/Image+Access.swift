@@ -13,8 +13,9 @@ extension Image {
 
   /// The role that owns an object.
   package func owner(of id: ObjectID) -> ObjectID? {
-    tables[id]?.ownerID ?? views[id]?.ownerID ?? sequences[id]?.ownerID ?? schemas[id]?.ownerID
-      ?? databases[id]?.ownerID ?? functions[id]?.ownerID ?? types[id]?.ownerID
+    if let owner = tables[id]?.ownerID ?? views[id]?.ownerID ?? sequences[id]?.ownerID { return owner }
+    if let owner = schemas[id]?.ownerID ?? databases[id]?.ownerID { return owner }
+    return functions[id]?.ownerID ?? types[id]?.ownerID
   }
 
   /// The role itself and all roles of which it is a member, directly or not, in ascending order.

@@ -96,7 +96,9 @@ extension Image {
   /// By member, then by role.
   package var memberships: PersistentMap<ObjectID, [RoleMembership]> { objects.box.value.roles.memberships }
   /// By their table.
-  package var materializedViews: PersistentMap<ObjectID, MaterializedViewDefinition> { objects.box.value.materializedViews.materializedViews }
+  package var materializedViews: PersistentMap<ObjectID, MaterializedViewDefinition> {
+    objects.box.value.materializedViews.materializedViews
+  }
   package var functions: PersistentMap<ObjectID, FunctionDefinition> {
     get { objects.box.value.functions.functions }
     _modify { yield &objects.value.functions.functions }

@@ -101,9 +101,10 @@ struct LookupPlanner {
     // Next to a scan of that size, lookups would save little. Another branch of a union may be larger, as it causes no lookups.
     let largest = searches.allSatisfy { isInUnion($0.relation, root) } ? budget * 2 : budget / 2
     let scans = local.inputs.map(\.narrowing).filter {
-      $0.branch == nil && !$0.isIsland && $0.filter == nil && $0.prefix == nil
+      guard $0.branch == nil, !$0.isIsland, $0.filter == nil, $0.prefix == nil else { return false }
+      return $0.links.isEmpty
     }
-    guard !scans.contains(where: { $0.links.isEmpty && $0.estimate?.rows ?? 0 > largest }) else { return nil }
+    guard !scans.contains(where: { $0.estimate?.rows ?? 0 > largest }) else { return nil }
     return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), repeatable)
   }
 

@@ -101,10 +101,11 @@ package struct PostponedView {
     (securityInvoker, checkOption) = (all[4].isEmpty ? nil : all[4], all[5].isEmpty ? nil : all[5])
     (resultNames, expandedQuery) = (fields(of: all[6]), all[7])
     grants = all[8...].map(fields).filter { $0.count == 4 }.map { grant in
-      PrivilegeGrant(
-        objectID: id, grantee: objectID(grant[0]), privileges: Privileges(rawValue: UInt32(grant[1]) ?? 0),
-        grantOptions: Privileges(rawValue: UInt32(grant[2]) ?? 0),
-        scope: Int(grant[3]).map { .column(attribute: $0) } ?? .object)
+      let privileges = Privileges(rawValue: UInt32(grant[1]) ?? 0)
+      let grantOptions = Privileges(rawValue: UInt32(grant[2]) ?? 0)
+      let scope: PrivilegeScope = Int(grant[3]).map { .column(attribute: $0) } ?? .object
+      return PrivilegeGrant(
+        objectID: id, grantee: objectID(grant[0]), privileges: privileges, grantOptions: grantOptions, scope: scope)
     }
   }
 

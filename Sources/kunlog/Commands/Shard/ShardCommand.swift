@@ -20,7 +20,7 @@ struct ShardCommand: AsyncParsableCommand {
 /// `kunlog shard list`.
 struct ShardList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "list", abstract: "List shards with their replicas, data size and free disk space.",
+    commandName: "list", abstract: "List shards with their replicas and free disk space.",
     discussion: """
       The free space shown for a shard is the lowest among its replicas. That space limits how much data can be moved \
       to the shard.
