@@ -7,9 +7,7 @@ import PackageDescription
 let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)]
 
 /// Whether this is the quick build of tools/build: no target is optimized, and all checks at run time are on.
-///
-/// It uses SwiftPM's release configuration, which compiles each target as a whole. That takes less time than the debug configuration
-/// does for single files, and no object can outlive a change of a type's layout.
+/// It uses SwiftPM's release configuration, which compiles each target as a whole and leaves the dependencies optimized.
 let isQuick = Context.environment["KUNLOG_QUICK"] != nil
 
 /// The optimized build does not check at run time that accesses do not overlap and that closures run on their actor.
@@ -25,11 +23,13 @@ let movableFunctions = inRelease("-Xfrontend", "-function-sections")
 /// For what runs seldom. It builds four times as fast as optimized code.
 let unoptimized = inRelease("-Onone")
 
-/// For a large target in the quick build: only the files that a change concerns are compiled again. A change of another target's
-/// interface compiles all of them.
+/// For a large target in the quick build: only the files that a change concerns are compiled again.
 let incremental = inRelease(
-  "-no-whole-module-optimization", "-incremental", "-disable-incremental-imports", "-enable-batch-mode",
-  "-driver-batch-count", "2")
+  "-no-whole-module-optimization", "-num-threads", "0", "-incremental", "-enable-batch-mode", "-driver-batch-count", "2"
+)
+
+/// After a change of this target's interface, an incremental one compiles all its files, not only those that seem to use it.
+let wholeInterface = inRelease("-Xfrontend", "-disable-incremental-imports")
 
 /// For what is not on the path of each row or each prepared statement. It builds in little more than half the time, because it also
 /// skips the optimizer's slowest passes. A compiler that does not know a pass ignores its name.
@@ -75,7 +75,8 @@ func target(
   let isCovered = covered.contains(name)
   return .target(
     name: name, dependencies: dependencies,
-    swiftSettings: strict + steadyInterface + (isQuick ? quick : unchecked + movableFunctions + settings)
+    swiftSettings: strict + steadyInterface
+      + (isQuick ? quick + wholeInterface : unchecked + movableFunctions + settings)
       + (isCovered ? inRelease("-profile-generate", "-profile-coverage-mapping") : []),
     linkerSettings: isCovered ? [.unsafeFlags(["-profile-generate"])] : [])
 }
@@ -85,7 +86,9 @@ func tests(
   _ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [], resources: [Resource] = []
 ) -> Target {
   .testTarget(
-    name: name, dependencies: dependencies, exclude: exclude, resources: resources, swiftSettings: strict + unoptimized,
+    name: name, dependencies: dependencies, exclude: exclude, resources: resources,
+    // No target imports tests, so a separate run of the compiler for their interface would gain nothing.
+    swiftSettings: strict + unoptimized + inRelease("-no-emit-module-separately-wmo"),
     linkerSettings: [.unsafeFlags(["-use-ld=lld"])])
 }
 
@@ -700,7 +703,7 @@ let package = Package(
         "SQLTests",
         [
           "BinaryCoding", "CLibPQ", "CMariaDB", "Coordination", "EventLoop", "Metadata", "MetadataClient",
-          "MySQLServers", "SQLTypes", "TestAddresses", "TestCluster", "TestMySQL",
+          "MySQLServers", "SQLTypes", "TestAddresses", "TestChance", "TestCluster", "TestMySQL",
         ],
         exclude: ["Files", "README.md"]),
       target("Coordination", ["Metadata", "SQLTypes"]),
@@ -730,9 +733,10 @@ let package = Package(
           "MySQLClient", "StorageModel", "StorageNode", "StorageWire", "Wrapper", arguments, logging,
           .product(name: "TOMLKit", package: "TOMLKit"),
         ],
-        swiftSettings: strict + unoptimized + inRelease(staticLibraries) + (isQuick ? incremental + [.define("QUICK")] : unchecked),
+        swiftSettings: strict + unoptimized + inRelease(staticLibraries)
+          + (isQuick ? incremental + [.define("QUICK")] : unchecked),
         linkerSettings: linking + [.unsafeFlags([staticLibraries], .when(configuration: .release))]),
-      tests("SimulatorTests", ["SegmentedLog", "Simulator"]),
+      tests("SimulatorTests", ["SegmentedLog", "Simulator", "TestChance"]),
     ],
   ].flatMap { $0 },
   swiftLanguageModes: [.v6])

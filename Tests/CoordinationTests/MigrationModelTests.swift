@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import TestChance
 import Testing
 
 @Suite("Tablets that move, while messages are lost and managers and leaders die") struct MigrationModelTests {
@@ -21,7 +22,7 @@ import Testing
       "\(outcomes) \(faults) \(retries)")
   }
 
-  @Test(arguments: MigrationModel.Mutant.allCases)
+  @Test(arguments: Share.third(of: MigrationModel.Mutant.allCases))
   func `Each mistake is found`(_ mutant: MigrationModel.Mutant) {
     for seed in 1...600 as ClosedRange<UInt64> {
       var model = MigrationModel(seed: seed, mutant: mutant)

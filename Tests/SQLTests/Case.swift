@@ -1,6 +1,7 @@
 import EventLoop
 import Foundation
 import TestAddresses
+import TestChance
 import TestCluster
 import TestMySQL
 import Testing
@@ -45,22 +46,23 @@ struct Case: Sendable, CustomTestStringConvertible {
       }
   }
 
-  /// With KUNLOG_SQL_SHARE, every fifth combination of file, layout and protocol. A file has six, so each file runs.
+  /// In a share, each file runs in one layout and protocol. A file about pieces then always gets its own layout.
   static func share(isPrepared: Bool) -> [Case] {
-    guard let share = ProcessInfo.processInfo.environment["KUNLOG_SQL_SHARE"].flatMap({ Int($0) }) else {
-      return selected
+    guard let shareNumber = Share.number else { return selected }
+    let files = Dictionary(grouping: selected, by: \.path).sorted { $0.key < $1.key }.map(\.value)
+    return files.enumerated().compactMap { place, cases in
+      let turn = place + shareNumber
+      guard turn.isMultiple(of: 2) == isPrepared else { return nil }
+      return cases.first { $0.layout == .pieces } ?? cases[turn / 2 % cases.count]
     }
-    let offset = share + (isPrepared ? 1 : 0)
-    return selected.enumerated()
-      .filter { $1.folder == .kunlog || $1.layout == .pieces || (2 * $0 + offset).isMultiple(of: 5) }.map(\.element)
   }
 
-  /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names, or in one that KUNLOG_SQL_SHARE chooses.
+  /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names. Otherwise every third file in one, which the share chooses.
   static let wrapped = selected.filter { $0.folder != .kunlog && $0.layout == .spread }.enumerated().flatMap {
-    place, file in
-    let environment = ProcessInfo.processInfo.environment
-    let share = place + (environment["KUNLOG_SQL_SHARE"].flatMap { Int($0) } ?? 0)
-    let named = environment["KUNLOG_SQL_WRAPPERS"]?.words ?? []
+    place, file -> [Case] in
+    let share = place + (Share.number ?? 0)
+    let named = ProcessInfo.processInfo.environment["KUNLOG_SQL_WRAPPERS"]?.words ?? []
+    if named.isEmpty, !share.isMultiple(of: 3) { return [] }
     let chosen =
       named.isEmpty
       ? [Wrapper.allCases[share % Wrapper.allCases.count]]

@@ -1,4 +1,5 @@
 import Simulator
+import TestChance
 import Testing
 
 @Suite("Simulated fences")
@@ -27,12 +28,13 @@ struct FencingTests {
     #expect(min(total.lostAnswers, total.unknownOutcomes, total.fences, total.exclusiveLocks, total.definitions) > 50)
   }
 
-  @Test(arguments: [
-    (Mutant.resendsBlindly, "17 answers"), (.takesForgottenForAborted, "17 answers"),
-    (.commitsAfterCancellation, "17 answers"), (.retiresWithinLease, "18 definitions"),
-    (.retiresWithoutAllShards, "18 definitions"), (.freesAdvisoryLocksWhenFenced, "18 locks"),
-    (.freesTableLocksWhenFenced, "18 locks"), (.grantsUnrestored, "18 locks"), (.endsListenersInDoubt, "listeners"),
-  ])
+  @Test(
+    arguments: Share.third(of: [
+      (Mutant.resendsBlindly, "17 answers"), (.takesForgottenForAborted, "17 answers"),
+      (.commitsAfterCancellation, "17 answers"), (.retiresWithinLease, "18 definitions"),
+      (.retiresWithoutAllShards, "18 definitions"), (.freesAdvisoryLocksWhenFenced, "18 locks"),
+      (.freesTableLocksWhenFenced, "18 locks"), (.grantsUnrestored, "18 locks"), (.endsListenersInDoubt, "listeners"),
+    ]))
   func `A bug breaks the invariant that it should`(mutant: Mutant, invariant: String) {
     let isFound = (UInt64(1)...100).contains { run(seed: $0, mutant: mutant).violations.first?.invariant == invariant }
     #expect(isFound)

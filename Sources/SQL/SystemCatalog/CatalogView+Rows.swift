@@ -29,11 +29,8 @@ extension CatalogView {
     let wanted = indexes.map { (name: columns[$0].name, neutralValue: isStandard ? .null : columns[$0].neutralValue) }
     let rows = memo?.rows[relation.oid] ?? producer(isStandard ? limited : self)
     memo?.rows[relation.oid] = rows
-    return rows.map { row in
-      assert(
-        row.names.allSatisfy { name in columns.contains { $0.name == name } }, "unknown column in \(relation.name)")
-      return wanted.map { row[$0.name] ?? $0.neutralValue }
-    }
+    assert(Set(rows.flatMap(\.names)).isSubset(of: columns.map(\.name)), "unknown column in \(relation.name)")
+    return rows.map { row in wanted.map { row[$0.name] ?? $0.neutralValue } }
   }
 
   private func mysqlRows(_ relation: VirtualRelation, _ indexes: [Int]) -> [[StoredValue]] {

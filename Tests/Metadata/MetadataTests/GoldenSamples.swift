@@ -258,7 +258,7 @@ private func typedAttachmentSamples(_ object: ObjectID) -> [Event] {
     Attachment(of: object, name: "feed", .membership(.init(attributes: [1, 3], filter: "a > 1"))),
   ]
   return (properties.map { Attachment(of: object, $0) } + publications).flatMap { given -> [Event] in
-    var attachment = given.written(at: 19)
+    var attachment = given.written(at: FeatureLevel.typedProperties)
     attachment.id = ObjectID(rawValue: 16_500)
     return [.attachment(.set(attachment)), .attachment(.dropped(attachment))]
   }

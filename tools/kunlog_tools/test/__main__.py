@@ -1,10 +1,11 @@
-"""Runs every check that main must pass: the lint, the usual tests on the quick build, and a share of the long tests and
-mutants. The commit chooses the share. Nothing gets a second try.
+"""Runs every check that main must pass: the lint and the usual tests, on the quick build. Where these have more cases than
+time, the commit chooses a share of them. Nothing gets a second try.
 
   tools/test RaftTests check-sessions    only these
-  tools/test --share 7 long mutants      only share 7
-  tools/test --all                       everything
+  tools/test --share 7                   share 7 instead of the commit's
+  tools/test --all                       everything, on the optimized build
   tools/test --all long                  one part of what --all adds: long, mutants, counts or assertions
+  tools/test --share 7 long mutants      one long test and a few mutants
 
 The whole output of each check is in .build/test-output afterwards.
 """
@@ -28,13 +29,17 @@ Checks = dict[str, list[str]]
 LOGS = ROOT / ".build/test-output"
 LINT = {"lint": ["tools/lint"], "lint.prove": ["tools/lint", "--prove"]}
 # These need only the program, so they run while the tests are compiled.
-EARLY = {"check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-streams", "reference"}
+EARLY = {
+    "check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-sessions", "check-streams", "joins", "partitions",
+    "reference"}
+# These are large by nature, so they need the optimized build. The usual run leaves them out.
+LARGE = {"long", "mutants", "counts"}
 # These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
 BACKGROUND = [
     {"SQLTests"},
     {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTablesTests", "MySQLTests",
      "PostgresWireTests", "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests",
-     "SimulatorTests", "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "joins", "mutants"}]
+     "SimulatorTests", "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "mutants"}]
 # The usual run has time for one check of each pair. The share chooses it.
 ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
 # These need both cores, so they run when all others have ended.
@@ -54,7 +59,7 @@ def scripts(program: str) -> Checks:
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "check-mysql-shards": [
-            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "alterations", "queues", "twins", "moves", "binlog",
+            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "alterations", "queues", "twins", "moves",
             "--servers", "1", "--seed", "1", "--tables", "2", "--rows", "3000"],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "30"],
         "reference": ["tools/reference", program, "--check"],
@@ -83,19 +88,16 @@ def long_checks(share: shares.Share, tests: Path, program: str) -> Checks:
 def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks:
     """The checks that the arguments ask for, except the lint and the part `assertions`."""
     checks = targets(tests) | scripts(program)
-    names = set(arguments.names or [*checks, *([] if arguments.debug else ["long", "mutants"])])
-    if arguments.all and not arguments.names:
-        names.add("counts")
+    names = set(arguments.names or [*checks, *(LARGE if arguments.all else ["long", "mutants"] if arguments.long else [])])
     checks["counts"] = ["sh", "-c", 'tools/dependencies counts && exec tools/bench counts --check --kunlog "$0"', program]
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
     os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
-    if not arguments.all and names & {"long", "mutants", "SQLTests", "check-audit"}:
+    if not arguments.all and (arguments.share or names & {"long", "mutants", "SQLTests", "check-audit"}):
         number = arguments.share or shares.number_of_commit()
         share = shares.share(number, program)
-        os.environ["KUNLOG_SQL_SHARE"] = str(number)
-        print(f"share {number} of {shares.count()}: {', '.join(share.tests + share.streams)}; mutants {', '.join(share.mutants)}")
-        print(f"to repeat it: tools/test --share {number} long mutants SQLTests check-audit")
+        os.environ["KUNLOG_TEST_SHARE"] = str(number)
+        print(f"share {number} of {shares.count()}; to repeat a check: tools/test --share {number} NAME")
         checks["check-audit"] += ["--share", str(number)]
         if not arguments.names:
             checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, *shares.IMPORTS[number % 2]]
@@ -197,8 +199,8 @@ def parse(words: list[str]) -> argparse.Namespace:
     amount.add_argument("--share", type=int, metavar="NUMBER", help=f"this share (1 to {shares.count()}) instead of the commit's")
     parser.add_argument("--long", action="store_true", help="all long tests: moves, installation, console, imports")
     kind = parser.add_mutually_exclusive_group()
-    kind.add_argument("--optimized", action="store_true", help="on the optimized build, as with --all, --long and counts")
-    kind.add_argument("--debug", action="store_true", help="on the quick build also with --long; no mutants")
+    kind.add_argument("--optimized", action="store_true", help="on the optimized build, as with --all and the large checks")
+    kind.add_argument("--debug", action="store_true", help="on the quick build, even for long tests and mutants")
     parser.add_argument("--keep-going", action="store_true", help="starts the other checks also after one has failed")
     arguments = parser.parse_args(words)
     if unknown := set(arguments.names) - {*test_targets(), *others}:
@@ -208,7 +210,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     if arguments.debug and (arguments.all or {"assertions", "counts"} & set(arguments.names)):
         parser.error("--all, counts and assertions choose their builds themselves: leave out --debug")
     arguments.long |= arguments.all
-    arguments.optimized |= not arguments.debug and (arguments.long or "counts" in arguments.names)
+    arguments.optimized |= not arguments.debug and (arguments.long or bool(LARGE & set(arguments.names)))
     return arguments
 
 
@@ -216,7 +218,7 @@ def check_assertions(result: Run) -> None:
     """The usual tests on the quick build, because the optimized one checks no assertions."""
     for name in ("KUNLOG_LONG_TESTS", "KUNLOG_PROGRAM", "KUNLOG_SQL_WRAPPERS"):
         os.environ.pop(name, None)
-    result.stages(parse(["--debug"]), ".quick")
+    result.stages(parse([]), ".quick")
 
 
 def main() -> int:

@@ -1,4 +1,4 @@
-"""Divides the checks for which the usual run has no time into shares. Each commit runs one share."""
+"""Numbers the shares. A share chooses among the usual tests' cases, and has one long check and a few mutants for those who ask."""
 
 import json
 import re
