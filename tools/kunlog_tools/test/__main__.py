@@ -30,8 +30,8 @@ LOGS = ROOT / ".build/test-output"
 LINT = {"lint": ["tools/lint"], "lint.prove": ["tools/lint", "--prove"]}
 # These need only the program, so they run while the tests are compiled.
 EARLY = {
-    "check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-sessions", "check-streams", "joins", "partitions",
-    "reference"}
+    "check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-sessions", "check-streams", "joins",
+    "partitions", "reference"}
 # These are large by nature, so they need the optimized build. The usual run leaves them out.
 LARGE = {"long", "mutants", "counts"}
 # These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
