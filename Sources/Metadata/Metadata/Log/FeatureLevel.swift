@@ -27,7 +27,7 @@ package enum FeatureLevel {
   /// The message for a cluster whose level is between releases.
   package static func betweenReleasesText(_ level: UInt32) -> String {
     "the cluster is at feature level \(level), which no release has: start all nodes with release 11a5c3b, and run its "
-      + "`kunlog cluster upgrade` and then REINDEX DATABASE in each database, before you use this version"
+      + "`kunlog cluster upgrade`, before you use this version"
   }
 
   /// The message of a program that is too old for its cluster.

@@ -1,10 +1,14 @@
-/// Built-in functions that stored values keep, although the cluster has reached `FeatureLevel.revisedFunctions`.
-package enum FunctionGeneration: Sendable {
+/// Built-in functions that stored values keep, although the cluster has reached `FeatureLevel.revisedFunctions`. Oldest first.
+///
+/// ALTER COLUMN … TYPE translates an index or a check in the oldest generation that it matches, so any of them can be stored.
+package enum FunctionGeneration: Comparable, CaseIterable, Sendable {
   /// No revision applies. Indexes and checks from before that level have these functions.
   case original
   /// Only `FunctionRevisions.patternSQL` and the casts between integers and oids are revised. The routines in
   /// `sql.former_routines` have these functions, and indexes and generated columns store their results.
   case formerRoutines
+  /// All revisions but those of `citext`, `pg_trgm`, `xid8`, and the collations of `jsonb` and ANY.
+  case formerLocales
 }
 
 /// A routine and a stored expression of MySQL's dialect carry a number, and follow the rules up to that number.

@@ -85,7 +85,7 @@ struct LetterRules: AnalyzerPart {
 
   /// A database that stores former results keeps the former functions everywhere, so that both sides of a comparison agree.
   var isAvailable: Bool {
-    mysql == nil && typing.hasNewestFunctions
+    mysql == nil && typing.hasFunctions(after: .formerRoutines)
       && databaseID.map { planner.image.isFormer($0, listedIn: "sql.former_text_functions") } != true
   }
   private var databaseID: ObjectID? { planner.image.database(named: planner.session.database)?.id }

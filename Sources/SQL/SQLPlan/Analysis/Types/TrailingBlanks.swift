@@ -20,7 +20,7 @@ struct TrailingBlanks: AnalyzerPart {
 
   /// The type for new values: a `bpchar` without a length keeps their blanks.
   func keeping(_ type: SQLType) -> SQLType {
-    type.isPadded && type.modifier == -1 && mysql == nil && typing.hasNewestFunctions
+    type.isPadded && type.modifier == -1 && mysql == nil && typing.hasFunctions(after: .formerRoutines)
       ? type.with(modifier: SQLType.blanksModifier) : type
   }
 

@@ -55,7 +55,7 @@ extension TypeResolver {
   }
 
   /// Whether arrays, composite values and `citext` sort by the languages of their texts.
-  var ordersParts: Bool { mysql == nil && hasNewestFunctions }
+  var ordersParts: Bool { mysql == nil && hasFunctions(after: .formerRoutines) }
 
   /// The database's collation, if the operands have no other, and a language then orders them or their parts.
   func language(of operands: [TypedExpression]) -> TextCollation? {
@@ -64,7 +64,8 @@ extension TypeResolver {
         return nil
       }
       let language = planner.session.language(in: planner.image) ?? .standard
-      return type.orderCollations(default: language).contains { $0.locale != nil } ? language : nil
+      let parts = hasNewestFunctions ? type.orderCollations(default: language) : type.textCollations(default: language)
+      return parts.contains { $0.locale != nil } ? language : nil
     }
     let texts = [SQLType.text, .varchar, .bpchar, .unknown].map(\.oid)
     let types = operands.map { $0.type.isArray ? $0.type.elementType ?? $0.type : $0.type }

@@ -6,15 +6,19 @@ import SQLTypes
 // implementations, which older nodes run, and on which stored indexes, checks and partition keys depend.
 extension TypeResolver {
   /// Whether the expression gets the newest implementations.
-  var hasNewestFunctions: Bool { usesRevisions && analyzer.formerGeneration == nil }
-  private var usesRevisions: Bool {
-    planner.image.featureLevel >= FeatureLevel.revisedFunctions && analyzer.formerGeneration != .original
+  var hasNewestFunctions: Bool { hasFunctions(after: .formerLocales) }
+  private var usesRevisions: Bool { hasFunctions(after: .original) }
+
+  /// Whether the expression gets the revisions that the generation lacks.
+  func hasFunctions(after generation: FunctionGeneration) -> Bool {
+    planner.image.featureLevel >= FeatureLevel.revisedFunctions
+      && analyzer.formerGeneration.map { $0 > generation } != false
   }
 
   /// The signature with its newest implementation.
   func revised(_ signature: FunctionSignature, for arguments: [TypedExpression]) -> FunctionSignature {
     guard usesRevisions, signature.kind == .function else { return signature }
-    let newest = hasNewestFunctions ? FunctionRevisions.sql(for: signature, arguments) : nil
+    let newest = hasFunctions(after: .formerRoutines) ? FunctionRevisions.sql(for: signature, arguments) : nil
     guard let sql = newest ?? FunctionRevisions.patternSQL(for: signature, arguments) else { return signature }
     return signature.with(.inline(sql))
   }
@@ -113,11 +117,14 @@ extension Planner {
     return texts[0] != texts[1] && !text.hasPrefix("mysql.")
   }
 
-  /// Tries the original functions, and falls back on the newest.
+  /// Tries each generation of functions, and falls back on the newest.
   private func oldest(where matches: (Planner) -> Bool) -> Planner {
     var former = self
-    former.formerGeneration = .original
-    return matches(former) ? former : self
+    for generation in FunctionGeneration.allCases {
+      former.formerGeneration = generation
+      if matches(former) { return former }
+    }
+    return self
   }
 }
 
