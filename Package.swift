@@ -25,7 +25,7 @@ let unoptimized = inRelease("-Onone")
 
 /// For a large target in the quick build: only the files that a change concerns are compiled again.
 let incremental = inRelease(
-  "-no-whole-module-optimization", "-num-threads", "0", "-incremental", "-enable-batch-mode", "-driver-batch-count", "2"
+  "-no-whole-module-optimization", "-incremental", "-enable-batch-mode", "-driver-batch-count", "2"
 )
 
 /// After a change of this target's interface, an incremental one compiles all its files, not only those that seem to use it.

@@ -5,7 +5,7 @@ import Testing
 @Suite struct FormerDropsTests {
   @Test func `A search finds an old drop by its typed kind`() throws {
     let log = try AuditFixture()
-    let attribute = Attachment(of: WellKnown.firstRole, .role(.bypassesRowSecurity)).written(at: 18)
+    let attribute = Attachment(of: WellKnown.firstRole, .role(.bypassesRowSecurity)).written(at: 17)
     var (set, drop) = (log.records[1], log.records[2])
     (set.events, drop.events) = ([.attachment(.set(attribute))], [attribute.removal(at: 18)])
     var index = HistoryIndex(log.image)

@@ -2,7 +2,7 @@ import Glibc
 
 /// Divides cases that take long among the runs of tools/test.
 package enum Share {
-  /// nil if all cases run: with `tools/test --all`, or when a target is named.
+  /// nil if all cases run, as with `tools/test --all`.
   package static let number = getenv("KUNLOG_TEST_SHARE").flatMap { Int(String(cString: $0)) }
 
   /// Every third case, so that three consecutive shares have them all.

@@ -65,6 +65,7 @@ def benchmark(arguments: argparse.Namespace) -> None:
             database.psql(f"CREATE TABLE {table} (id int PRIMARY KEY, cents int)")
             database.psql(f"INSERT INTO {table} SELECT g, g FROM generate_series(1, {ROWS}) g")
         progress("splitting …")
+        cluster.timeout_seconds = None
         cluster.run("table", "split", "split", "--into", str(arguments.pieces), "--spread")
         idle = idle_share(data)
         print(f"{arguments.shards} idle shards use {idle:.1%} of a core", flush=True)

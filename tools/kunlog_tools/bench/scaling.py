@@ -62,6 +62,7 @@ class Experiment:
         for _ in range(self.shards, shards):
             self.cluster.run("shard", "add")
         self.shards = shards
+        self.cluster.timeout_seconds = None
         for table in self.application.large_tables:
             self.cluster.run("table", "split", f"split.{table}", "--into", str(shards), "--spread")
         self.clients["split"] += [self.connect("split") for _ in range(len(self.clients["split"]), CLIENTS_PER_SHARD * shards)]

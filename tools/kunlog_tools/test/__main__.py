@@ -237,6 +237,8 @@ def main() -> int:
             lint.result()
         if has_assertions:
             check_assertions(result)
+            if arguments.all and not names:
+                build()  # .build/release is the optimized program again, for the checks of a release that follow
     except SystemExit as stop:
         # A failed build must not hide the results so far.
         result.outcomes["build"] = Outcome(1, f"see the output above ({stop.code})")
