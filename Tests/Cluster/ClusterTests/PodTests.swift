@@ -1,6 +1,6 @@
 import Testing
 
-extension SecondLane {
+extension FirstLane {
   @Suite
   struct PodTests {
     @Test("Pods found one cluster, replace wiped volumes, add a shard, and never begin anew")

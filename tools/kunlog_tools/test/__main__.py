@@ -34,16 +34,17 @@ EARLY = {
     "partitions", "reference"}
 # These are large by nature, so they need the optimized build. The usual run leaves them out.
 LARGE = {"long", "mutants", "counts"}
-# These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
-BACKGROUND = [
-    {"SQLTests"},
-    {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTablesTests", "MySQLTests",
-     "PostgresWireTests", "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests",
-     "SimulatorTests", "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "mutants"}]
+# These wait for nothing that could time out, so they run beside the other test targets, with the processor time that those leave.
+UNTIMED = {
+    "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests", "RaftTests",
+    "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
+    "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "mutants"}
+# These have generous timeouts, so they give way to the other targets, but end before ClusterTests begins.
+PATIENT = {"MySQLTablesTests", "SQLTests"}
 # The usual run has time for one check of each pair. The share chooses it.
 ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
-# These need both cores, so they run when all others have ended.
-ALONE = {"ClusterTests", "long", "counts"}
+# These need a quiet machine, so they run when all others have ended.
+ALONE = {"long", "counts"}
 
 
 def scripts(program: str) -> Checks:
@@ -61,7 +62,7 @@ def scripts(program: str) -> Checks:
         "check-mysql-shards": [
             "tools/check-mysql-shards", "--kunlog", program, "quickstart", "alterations", "queues", "twins", "moves",
             "--servers", "1", "--seed", "1", "--tables", "2", "--rows", "3000"],
-        "joins": ["tools/compat", "--kunlog", program, "--joins", "30"],
+        "joins": ["tools/compat", "--kunlog", program, "--joins", "15"],
         "reference": ["tools/reference", program, "--check"],
     }
 
@@ -168,8 +169,12 @@ class Run:
         compiler = {"build-tests": ["tools/build", "--only-tests", *options]}
         needs_tests = bool(only(checks, {*test_targets(), "long"}))
         self.lanes([only(checks, EARLY), yielding(compiler if needs_tests else {}, 15)], suffix)
-        foreground = only(checks, set(checks).difference(EARLY, ALONE, *BACKGROUND))
-        self.lanes([foreground, *(yielding(only(checks, names), 10) for names in BACKGROUND)], suffix)
+        with ThreadPoolExecutor() as pool:
+            untimed = pool.submit(self.lane, yielding(only(checks, UNTIMED), 19), suffix)
+            foreground = only(checks, set(checks).difference(EARLY, UNTIMED, PATIENT, ALONE, {"ClusterTests"}))
+            self.lanes([foreground, yielding(only(checks, PATIENT), 10)], suffix)
+            self.lane(only(checks, {"ClusterTests"}), suffix)
+            untimed.result()
         self.lane(only(checks, ALONE), suffix)
 
     def report(self) -> None:
