@@ -27,7 +27,7 @@ GATEWAY = "10.0.0.1"
 def run_check(name: str, description: str, prepare: Callable[[Path], None], check: Callable[[Path], None], *flags: str) -> None:
     """Runs `tools/package --image` with the flags, then `prepare`, then `check` in namespaces that reach no other machine."""
     parser = argparse.ArgumentParser(f"tools/{name}", None, description, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--kunlog", metavar="PROGRAM", help="a release build that is there already")
+    parser.add_argument("--kunlog", metavar="PROGRAM", help="an optimized build that is there already")
     arguments, folder = parser.parse_args(), CACHE / name
     try:
         if os.getuid():
