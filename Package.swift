@@ -360,7 +360,7 @@ let package = Package(
         tests(
           "MySQLFailoverTests",
           ["Metadata", "MySQLClient", "MySQLFailover", "MySQLServers", "StreamFormats", "TestChance"]),
-        tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite", "StorageWire"]),
+        tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite", "StorageWire", "TestChance"]),
         tests(
           "StorageNodeTests",
           [
@@ -653,7 +653,7 @@ let package = Package(
         target("ProtocolOperations", [protobuf], unoptimized),
         .target(name: "CConsolePages", exclude: ["Pages"], cSettings: [.disableWarning("c23-extensions")]),
         .systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])]),
-        tests("ClusterTests", exclude: ["Clients", "Clusters", "Releases"]),
+        tests("ClusterTests", ["TestChance"], exclude: ["Clients", "Clusters", "Releases"]),
         tests("ImportsTests", ["Imports", "MySQLValues", "SQLTree"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),

@@ -16,13 +16,13 @@ def add_kunlog_option(parser: argparse.ArgumentParser) -> None:
 
 def find_kunlog(given: str) -> str:
     if not shutil.which(given):
-        raise Failure(f"{given} is missing: run tools/build, or name one with --kunlog")
+        raise Failure(f"{given} is missing: run tools/build, or name another program")
     return given
 
 
 def find_optimized_kunlog(given: str) -> str:
-    """For benchmarks. Follows symbolic links now, because another build may redirect them during the run."""
+    """For benchmarks and packages. Follows symbolic links now, because another build may redirect them during the run."""
     program = os.path.realpath(shutil.which(given) or find_kunlog(given))
     if "quick build" in run([program, "--version"], timeout=60):
-        raise Failure(f"{given} is a quick build; benchmarks need the optimized one: run tools/build, or name one with --kunlog")
+        raise Failure(f"{given} is a quick build, but this needs the optimized one: run tools/build, or name another program")
     return program

@@ -1,10 +1,11 @@
+import TestChance
 import Testing
 
 extension FirstLane {
   /// Scripts that do what operators do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
-    @Test("Scripts that stop or reconfigure a quick start", arguments: ["backups", "upgrade"])
+    @Test("Scripts that stop or reconfigure a quick start", arguments: Share.third(of: ["backups", "upgrade"]))
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test("Scripts on lost meta nodes and on the log's history", .long, arguments: ["meta_loss", "history"])
@@ -28,10 +29,12 @@ extension SecondLane {
   /// Scripts that do what users do. Each says in its first line what it shows.
   @Suite
   struct UsageTests {
-    @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps", "conflicts", "pipelines"])
+    @Test(
+      "Scripts on a shared quick start",
+      arguments: Share.third(of: ["watching", "queues", "dumps", "conflicts", "pipelines"]))
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
-    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "loops"])
+    @Test("Scripts that kill processes of a quick start", arguments: Share.third(of: ["orders", "loops"]))
     func killing(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test(

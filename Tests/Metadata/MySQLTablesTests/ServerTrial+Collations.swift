@@ -13,11 +13,12 @@ extension ServerTrial {
       INSERT INTO points WITH letters AS (SELECT p FROM points WHERE p BETWEEN 65 AND 122 OR p IN (381, 382))
         SELECT a.p, b.p FROM letters a, letters b
       """)
-    var count = 0
-    for collation in TextCollation.all.filter(\.isFolded) + [.binary] {
-      let sample = Sample([("v", .varchar(9, collation))], key: [1])
-      guard let table = try? sample.mapped(), let column = table.columns[0] else { continue }
-      count += 1
+    let keys = (TextCollation.all.filter(\.isFolded) + [.binary]).compactMap { collation in
+      let table = try? Sample([("v", .varchar(9, collation))], key: [1]).mapped()
+      return table.flatMap { table in table.columns[0].map { (collation, table, $0) } }
+    }
+    expect(keys.count == 35, "\(keys.count) collations can be in a key")
+    for (collation, table, column) in Share.third(of: keys) {
       try checkCharacters(column, of: table, in: collation)
       // Languages sort some pairs of letters as one.
       let alphabets = [
@@ -30,7 +31,6 @@ extension ServerTrial {
       try check(
         .varchar(4, collation), storing: values, searching: (0..<8 * Chance.factor).map { _ in chance.pick(values) })
     }
-    expect(count == 35, "\(count) collations can be in a key")
   }
 
   /// MySQL sorts all characters and pairs of letters, and each must be greater than or equal to the one before it for Kunlog too.

@@ -3,6 +3,7 @@ import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
+import TestChance
 import Testing
 
 /// What transactions see of a tablet: commits up to a timestamp, and their own changes.
@@ -31,7 +32,7 @@ struct ViewTests {
 
   @Test(
     "Views agree with a model while the file is checkpointed, pages spill, and commits come out of their order",
-    arguments: [(seed: UInt64(1), memoryBytes: 64 << 20), (seed: 2, memoryBytes: 32 << 10)])
+    arguments: Share.third(of: [(seed: UInt64(1), memoryBytes: 64 << 20), (seed: 2, memoryBytes: 32 << 10)]))
   func model(seed: UInt64, memoryBytes: Int) async throws {
     let fixture = EngineFixture { $0.forkMemoryBytes = memoryBytes }
     try await fixture.open()

@@ -34,7 +34,7 @@ EARLY = {
     "partitions", "reference"}
 # These are large by nature, so they need the optimized build. The usual run leaves them out.
 LARGE = {"long", "mutants", "counts"}
-# These wait for nothing that could time out, so they run beside ClusterTests, with the processor time that it leaves.
+# These wait for nothing that could time out, so they run beside the other test targets, with the processor time that those leave.
 UNTIMED = {
     "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests", "RaftTests",
     "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
@@ -101,7 +101,8 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
         print(f"share {number} of {shares.count()}; to repeat a check: tools/test --share {number} NAME")
         checks["check-audit"] += ["--share", str(number)]
         if not arguments.names:
-            checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, *shares.IMPORTS[number % 2]]
+            chosen_import = shares.IMPORTS[number % len(shares.IMPORTS)]
+            checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, chosen_import]
             for pair in ALTERNATING:
                 del checks[pair[number % 2]]
         search = checks.pop("mutants")
@@ -169,9 +170,12 @@ class Run:
         compiler = {"build-tests": ["tools/build", "--only-tests", *options]}
         needs_tests = bool(only(checks, {*test_targets(), "long"}))
         self.lanes([only(checks, EARLY), yielding(compiler if needs_tests else {}, 15)], suffix)
-        foreground = only(checks, set(checks).difference(EARLY, UNTIMED, PATIENT, ALONE, {"ClusterTests"}))
-        self.lanes([foreground, yielding(only(checks, PATIENT), 10)], suffix)
-        self.lanes([only(checks, {"ClusterTests"}), yielding(only(checks, UNTIMED), 19)], suffix)
+        with ThreadPoolExecutor() as pool:
+            untimed = pool.submit(self.lane, yielding(only(checks, UNTIMED), 19), suffix)
+            foreground = only(checks, set(checks).difference(EARLY, UNTIMED, PATIENT, ALONE, {"ClusterTests"}))
+            self.lanes([foreground, yielding(only(checks, PATIENT), 10)], suffix)
+            self.lane(only(checks, {"ClusterTests"}), suffix)
+            untimed.result()
         self.lane(only(checks, ALONE), suffix)
 
     def report(self) -> None:

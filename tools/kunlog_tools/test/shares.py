@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from kunlog_tools import ROOT
 from kunlog_tools.streams.checks import CHECKS
 
-# Every run has the first checks of streams, and the imports from one of the two servers. The others are long.
+# Every run has the checks of subscribers, and one of these imports. The other checks of streams are long.
 SUBSCRIBERS = ["subscription", "messages", "slots", "moved-rows"]
-IMPORTS = [["postgresql", "postgresql-values"], ["mariadb", "mariadb-values", "mariadb-proof"]]
-USUAL_STREAMS = [*SUBSCRIBERS, *IMPORTS[0], *IMPORTS[1]]
+IMPORTS = ["postgresql", "mariadb", "postgresql-values", "mariadb-values", "mariadb-proof"]
+USUAL_STREAMS = [*SUBSCRIBERS, *IMPORTS]
 LONG_STREAMS = [name for name in CHECKS if name not in USUAL_STREAMS]
 
 
