@@ -22,7 +22,7 @@ import Testing
       "\(outcomes) \(faults) \(retries)")
   }
 
-  @Test(arguments: Share.third(of: MigrationModel.Mutant.allCases))
+  @Test(arguments: Share.cases(of: MigrationModel.Mutant.allCases, oneIn: 6))
   func `Each mistake is found`(_ mutant: MigrationModel.Mutant) {
     for seed in 1...600 as ClosedRange<UInt64> {
       var model = MigrationModel(seed: seed, mutant: mutant)

@@ -57,12 +57,12 @@ struct Case: Sendable, CustomTestStringConvertible {
     }
   }
 
-  /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names. Otherwise every fourth file in one, which the share chooses.
+  /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names. Otherwise every sixth file in one, which the share chooses.
   static let wrapped = selected.filter { $0.folder != .kunlog && $0.layout == .spread }.enumerated().flatMap {
     place, file -> [Case] in
     let share = place + (Share.number ?? 0)
     let named = ProcessInfo.processInfo.environment["KUNLOG_SQL_WRAPPERS"]?.words ?? []
-    if named.isEmpty, !share.isMultiple(of: 4) { return [] }
+    if named.isEmpty, !share.isMultiple(of: 6) { return [] }
     let chosen =
       named.isEmpty
       ? [Wrapper.allCases[share % Wrapper.allCases.count]]

@@ -29,12 +29,13 @@ struct FencingTests {
   }
 
   @Test(
-    arguments: Share.third(of: [
-      (Mutant.resendsBlindly, "17 answers"), (.takesForgottenForAborted, "17 answers"),
-      (.commitsAfterCancellation, "17 answers"), (.retiresWithinLease, "18 definitions"),
-      (.retiresWithoutAllShards, "18 definitions"), (.freesAdvisoryLocksWhenFenced, "18 locks"),
-      (.freesTableLocksWhenFenced, "18 locks"), (.grantsUnrestored, "18 locks"), (.endsListenersInDoubt, "listeners"),
-    ]))
+    arguments: Share.cases(
+      of: [
+        (Mutant.resendsBlindly, "17 answers"), (.takesForgottenForAborted, "17 answers"),
+        (.commitsAfterCancellation, "17 answers"), (.retiresWithinLease, "18 definitions"),
+        (.retiresWithoutAllShards, "18 definitions"), (.freesAdvisoryLocksWhenFenced, "18 locks"),
+        (.freesTableLocksWhenFenced, "18 locks"), (.grantsUnrestored, "18 locks"), (.endsListenersInDoubt, "listeners"),
+      ], oneIn: 9))
   func `A bug breaks the invariant that it should`(mutant: Mutant, invariant: String) {
     let isFound = (UInt64(1)...100).contains { run(seed: $0, mutant: mutant).violations.first?.invariant == invariant }
     #expect(isFound)

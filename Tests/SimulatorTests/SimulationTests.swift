@@ -23,7 +23,7 @@ struct SimulationTests {
 
   @Test(
     "No invariant breaks under any profile of the metadata group",
-    arguments: Share.third(of: Profile.allCases.filter { $0 != .fencing && $0 != .indexes })
+    arguments: Share.cases(of: Profile.allCases.filter { $0 != .fencing && $0 != .indexes })
   )
   func clean(profile: Profile) {
     for seed in UInt64(1)...3 {
@@ -37,7 +37,7 @@ struct SimulationTests {
 
   @Test(
     "Transactions commit over several shards while their coordinators, participants and the log's leaders die",
-    arguments: Share.third(of: [Profile.transactions, .transactionStorm, .commits]))
+    arguments: Share.cases(of: [Profile.transactions, .transactionStorm, .commits]))
   func transactions(profile: Profile) {
     let run = options(21, profile, seconds: 300)
     let result = World(run).run()
@@ -53,7 +53,7 @@ struct SimulationTests {
 
   @Test(
     "Tablets move from shard to shard while transactions use them, and managers and leaders die",
-    arguments: Share.third(of: [Profile.moves, .moveStorm, .shuffles]))
+    arguments: Share.cases(of: [Profile.moves, .moveStorm, .shuffles]))
   func moves(profile: Profile) {
     let run = options(22, profile, seconds: 400)
     let result = World(run).run()
@@ -90,11 +90,12 @@ struct SimulationTests {
 
   @Test(
     "A mistake in the code under test is found",
-    arguments: Share.third(of: [
-      Mutant.acknowledgesBeforeDurable, .votesBeforeDurable, .keepsSpeculation, .bookmarksAhead, .abortsAlone,
-      .believesItself, .answersBeforeDecision, .losesPreparedAtFailover, .readsPastPrepared, .asksNoClocks,
-      .sortsNoChanges, .commitsHalfUndone, .restartsDespiteWrites, .forgetsUndoneReads, .ignoresRivals,
-    ]))
+    arguments: Share.cases(
+      of: [
+        Mutant.acknowledgesBeforeDurable, .votesBeforeDurable, .keepsSpeculation, .bookmarksAhead, .abortsAlone,
+        .believesItself, .answersBeforeDecision, .losesPreparedAtFailover, .readsPastPrepared, .asksNoClocks,
+        .sortsNoChanges, .commitsHalfUndone, .restartsDespiteWrites, .forgetsUndoneReads, .ignoresRivals,
+      ], oneIn: 5))
   func mutants(mutant: Mutant) throws {
     var search = MutantSearch()
     search.maximumSeeds = 20

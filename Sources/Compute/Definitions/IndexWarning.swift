@@ -18,8 +18,6 @@ enum IndexWarning {
       reason = "The index is partial."
     } else if rowKeys.count > 1 {
       reason = "A partition has a primary key of its own."
-    } else if rowKeys.contains(where: { $0.count > 1 }) {
-      reason = "The table's primary key has several columns."
     } else {
       return nil
     }

@@ -48,11 +48,13 @@ package final class PlanCache {
     package var variables: RoutineVariables?
     package var ignoresPolicies: Bool
     var disabledRules: [Rule]
+    var forcedPath: Int
 
     package init(
       declaredTypes: [UInt32], _ session: SessionInfo, formats: ValueFormats, variables: RoutineVariables?,
-      ignoresPolicies: Bool, disabledRules: [Rule]
+      ignoresPolicies: Bool, disabledRules: [Rule], forcedPath: Int
     ) {
+      self.forcedPath = forcedPath
       (user, database, searchPath, timeZone) = (session.user, session.database, session.searchPath, session.timeZone)
       (self.declaredTypes, self.formats, self.variables) = (declaredTypes, formats, variables)
       (self.ignoresPolicies, self.disabledRules, mysql) = (ignoresPolicies, disabledRules, session.mysql)

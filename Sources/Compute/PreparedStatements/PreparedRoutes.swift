@@ -79,13 +79,12 @@ package final class PreparedRoutes {
     let mirrored = relations.count == 1 ? [] : relations.compactMap(\.tablets.first).filter(\.hasAutomaticCopies)
     newestCopyIndex = mirrored.compactMap(\.automaticMirror?.sinceIndex).max() ?? 0
     if case .write(.modify(let plan)) = routed, plan.counter == nil { plainlyChangedTable = plan.relation.tableID }
-    if case .write(.insert(let plan)) = routed, plan.template.parameters.isEmpty, !plan.template.dependsOnValues,
+    if case .write(.insert(let plan)) = routed, plan.template.parameters.isEmpty,
       plan.checks == nil || plan.withoutChecks != nil
     {
       insertions = Array(repeating: nil, count: plan.router.tree.leaves.count)
     }
-    guard template?.dependsOnValues == false,
-      relations.allSatisfy({ $0.tablets.allSatisfy(\.copies.isEmpty) })
+    guard template != nil, relations.allSatisfy({ $0.tablets.allSatisfy(\.copies.isEmpty) })
     else { return }
     fragments = Array(repeating: nil, count: varying.first?.tablets.count ?? 1)
   }
@@ -109,7 +108,7 @@ package final class PreparedRoutes {
       // A join within a family, in which one table's condition chooses the pieces of all.
       guard all.count == 1, query?.locks == false, all[0].rowLocks.isEmpty, merge.limit == nil, merge.offset == nil,
         merge.probes.isEmpty,
-        keeps, !merge.template.dependsOnValues
+        keeps
       else { return nil }
       let route = keep(all[0], for: values)
       route.mergeParameters = merge.template.parameters
@@ -129,8 +128,4 @@ package final class PreparedRoutes {
     }
     return place ?? 0
   }
-}
-
-extension SQLTemplate {
-  fileprivate var dependsOnValues: Bool { parts.contains { if case .begin = $0 { true } else { false } } }
 }

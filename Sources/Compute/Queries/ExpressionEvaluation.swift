@@ -38,7 +38,7 @@ package final class ExpressionEvaluation {
     for (place, parameter) in parameters.enumerated() {
       switch parameter {
       case .constant(let value): values[place] = value
-      case .parameter(let number), .patternBound(let number, _):
+      case .parameter(let number):
         throw SQLError(.undefinedParameter, "there is no parameter $\(number)")
       case .mysqlCall(let name, let arguments):
         values[place] = try MySQLFunction.call(name, await evaluate(arguments), session.conversionContext)
@@ -105,9 +105,6 @@ package final class ExpressionEvaluation {
       case .parameter(let number):
         guard given.indices.contains(number - 1) else { return nil }
         values.append(given[number - 1])
-      case .patternBound:
-        guard case .constant(let value) = parameter.bound(given) else { return nil }
-        values.append(value)
       }
     }
     return values

@@ -237,12 +237,14 @@ package struct StatementSettings {
   package let belongToTransaction: Bool
   package let workMemoryBytes: Int
   package let disabledRules: [Rule]
+  package let forcedPath: Int
   package let replicaReading: ReplicaReading?
 
   package init(_ settings: SessionSettings) {
     (replicaReading, belongToTransaction) = (ReplicaReading(settings), settings.belongToTransaction)
     workMemoryBytes = settings.bytes("work_mem")
     disabledRules = Rule.allCases.filter { !settings.flag($0.settingName) }
+    forcedPath = Int(settings.known(PathPlanner.forcedPathSetting)) ?? 0
     timeoutMilliseconds = settings.milliseconds("statement_timeout")
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
     deadlockNanoseconds = UInt64(settings.milliseconds("deadlock_timeout")) * 1_000_000

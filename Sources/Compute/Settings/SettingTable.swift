@@ -32,9 +32,14 @@ package enum SettingTable {
       name: $1.name, kind: $0 == 0 ? .searchConfiguration : .real(minimum: 0, maximum: 1), standard: $1.value)
   }
 
-  private static let rules = Rule.allCases.map {
-    SettingDefinition(name: $0.settingName, kind: .boolean, standard: "on", summary: $0.summary)
-  }
+  private static let rules =
+    Rule.allCases.map {
+      SettingDefinition(name: $0.settingName, kind: .boolean, standard: "on", summary: $0.summary)
+    } + [
+      SettingDefinition(
+        name: PathPlanner.forcedPathSetting, kind: .integer(minimum: 0, maximum: 1000, unit: .none), standard: "0",
+        summary: "For tests: makes each SELECT take its n-th access path instead of the best.")
+    ]
 
   static let isolationLevels = ["serializable", "repeatable read", "read committed", "read uncommitted"]
   private static let messageLevels = [

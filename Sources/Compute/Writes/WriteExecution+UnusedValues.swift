@@ -131,7 +131,7 @@ extension PlanParameter {
   /// Whether a second evaluation has no effect.
   fileprivate var isRepeatable: Bool {
     switch self {
-    case .constant, .parameter, .patternBound: true
+    case .constant, .parameter: true
     case .nextValue: false
     case .mysqlCall(_, let arguments): arguments.allSatisfy(\.isRepeatable)
     case .expression(let expression): expression.isStable && expression.parameters.allSatisfy(\.isRepeatable)

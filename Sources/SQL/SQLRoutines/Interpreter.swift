@@ -171,7 +171,7 @@ package final class Interpreter {
     case .constant(let value): value
     case .expression(let local): try host.evaluate(local.sql, local.parameters.map(evaluate))
     case .nextValue(let id): try host.evaluate("pg_nextval(?1)", [.integer(Int64(id.rawValue))])
-    case .parameter, .patternBound, .mysqlCall:
+    case .parameter, .mysqlCall:
       throw SQLError(.internalError, "an expression of a routine is not bound")
     }
   }

@@ -44,7 +44,7 @@ package enum PostgresFunctions {
     + JSONMemberFunctions.all
     + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
     + RecordFunctions.all + ArrayPartFunctions.all + HstoreFunctions.all + MySQLCalls.all
-    + TextSearchFunctions.all + RecordedSessionFunctions.all + FrameFunctions.all
+    + TextSearchFunctions.all + RecordedSessionFunctions.all + FrameFunctions.all + RangeBoundFunctions.all
   package static let aggregates: [AggregateFunction] =
     AggregateFunctions.all + [IndexKeyFunctions.rarest] + VectorFunctions.aggregates + MultirangeFunctions.aggregates
 

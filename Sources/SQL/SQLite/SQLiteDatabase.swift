@@ -106,7 +106,10 @@ package final class SQLiteDatabase {
     _ = kunlog_sqlite3_db_config_flag(pointer, SQLITE_DBCONFIG_DQS_DML, 0)
     _ = kunlog_sqlite3_db_config_flag(pointer, SQLITE_DBCONFIG_DQS_DDL, 0)
     _ = kunlog_sqlite3_db_config_lookaside(pointer, 128, 64)
-    kunlog_sqlite3_disable_bloom_filters(pointer)
+    // Bloom filters (0x00080000): SQLite 3.38 to 3.40 put the length of a text into them, also under a collation that holds
+    // texts of different lengths equal, and so lose rows of joins. Values of expressions from an index (0x01000000): the
+    // unmatched rows of a RIGHT or FULL JOIN get those of another row, in 3.40.1 and 3.46.1.
+    kunlog_sqlite3_disable_optimizations(pointer, 0x0008_0000 | 0x0100_0000)
     if options.sharing != .immutable { try configure(location, options) }
   }
 

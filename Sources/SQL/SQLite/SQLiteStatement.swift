@@ -11,6 +11,8 @@ package final class SQLiteStatement {
   private let database: SQLiteHandle
   /// Whether it has been started and neither finished nor reset.
   package private(set) var isRunning = false
+  /// What its user has derived from the text, and keeps as long as the statement.
+  package var attachment: AnyObject?
 
   init(_ database: SQLiteHandle, _ sql: String, isCached: Bool) throws(SQLiteError) {
     var handle: OpaquePointer?

@@ -1,5 +1,5 @@
-/// Parts of a fragment's SQL that only make it faster: look-ups in the key tables of GIN indexes. A tablet that does not
-/// have such an index yet, or no longer, runs the fragment without them.
+/// Parts of a fragment's SQL that only make it faster: names of indexes, and lookups in the key tables of GIN indexes. A tablet
+/// that does not have such an index yet, or no longer, runs the fragment without them.
 package enum OptionalSQL {
   /// The comment before such a part. The rest must be valid without the part.
   package static let start = "/*+*/"

@@ -5,7 +5,7 @@ extension FirstLane {
   /// Scripts that do what operators do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
-    @Test("Scripts that stop or reconfigure a quick start", arguments: Share.third(of: ["backups", "upgrade"]))
+    @Test("Scripts that stop or reconfigure a quick start", arguments: Share.cases(of: ["backups", "upgrade"]))
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test("Scripts on lost meta nodes and on the log's history", .long, arguments: ["meta_loss", "history"])
@@ -31,10 +31,10 @@ extension SecondLane {
   struct UsageTests {
     @Test(
       "Scripts on a shared quick start",
-      arguments: Share.third(of: ["watching", "queues", "dumps", "conflicts", "pipelines"]))
+      arguments: Share.cases(of: ["watching", "queues", "dumps", "conflicts", "pipelines"]))
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
-    @Test("Scripts that kill processes of a quick start", arguments: Share.third(of: ["orders", "loops"]))
+    @Test("Scripts that kill processes of a quick start", arguments: Share.cases(of: ["orders", "loops"]))
     func killing(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test(

@@ -18,7 +18,7 @@ extension ServerTrial {
       return table.flatMap { table in table.columns[0].map { (collation, table, $0) } }
     }
     expect(keys.count == 35, "\(keys.count) collations can be in a key")
-    for (collation, table, column) in Share.third(of: keys) {
+    for (collation, table, column) in Share.cases(of: keys) {
       try checkCharacters(column, of: table, in: collation)
       // Languages sort some pairs of letters as one.
       let alphabets = [

@@ -39,7 +39,7 @@ final class ServerTrial {
   }
 
   func checkTypes() throws {
-    for type in Share.third(of: SQLType.samples) {
+    for type in Share.cases(of: SQLType.samples) {
       let values = (0..<120 * Chance.factor).map { _ in chance.value(like: type) }
       let others = SQLType.samples.map { chance.value(like: $0) }
       try check(

@@ -1,4 +1,3 @@
-import SQLPlan
 import SQLTypes
 import Testing
 

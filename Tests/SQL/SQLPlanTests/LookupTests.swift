@@ -1,12 +1,14 @@
 import SQLPlan
 import SQLTypes
+import TabletSQL
 import Testing
 
 /// Rows that are looked up by columns without an index: SQLite makes one over a subquery, not over a tablet.
 @Suite struct LookupTests {
   private func pushdown(_ sql: String) throws -> String? {
     guard case .query(let plan) = try SampleCatalog.standard.analyze(sql).plan else { return nil }
-    return plan.pushdown?.sql(plan.relations.compactMap(\.tablets.first))
+    guard let sql = plan.pushdown?.sql(plan.relations.compactMap(\.tablets.first)) else { return nil }
+    return PathChoice.standardText(of: sql)
   }
 
   @Test func aJoinByKeyReadsTheTabletItself() throws {

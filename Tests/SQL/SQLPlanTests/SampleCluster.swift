@@ -162,7 +162,7 @@ final class SampleCluster {
   private func value(_ parameter: PlanParameter) throws -> StoredValue {
     switch parameter {
     case .constant(let value): return value
-    case .patternBound, .parameter: throw SQLError(.internalError, "a parameter was not bound")
+    case .parameter: throw SQLError(.internalError, "a parameter was not bound")
     case .mysqlCall(let name, let arguments): return try MySQLFunction.call(name, arguments.map(value), .standard)
     case .nextValue:
       sequenceValue += 1

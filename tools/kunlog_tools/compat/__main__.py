@@ -3,6 +3,7 @@
   tools/compat                      generated statements, in each layout of Kunlog's tables
   tools/compat --generated 5000 --seed 7
   tools/compat --joins 2000         generated joins of larger tables
+  tools/compat --paths 500          generated statements, each under every access path
   tools/compat --files DIR [NAME…]  the SQL files of a folder, such as PostgreSQL's own regression tests
   tools/compat --mysql              a dump of MariaDB 10.11, to Kunlog and back
   tools/compat --mariadb-suite 30 --seed 7   30 of MariaDB's own test files, drawn at random (or those named)
@@ -32,6 +33,7 @@ from .comparison import KINDS, failure
 from .connection import Connection, Lost
 from .joins import Joins
 from .layouts import LAYOUTS
+from .paths import Paths
 from .runs import Generated, run_file
 from .sessions import Outcome, Sessions
 
@@ -114,9 +116,10 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--mariadb-suite", type=int, metavar="N", help="draw N of MariaDB's test files; --port as for --mysql")
     parser.add_argument("--no-files", action="store_true", help="only generated statements")
     parser.add_argument(
-        "--generated", type=int, metavar="N", help="generated statements per layout (1000; with --files or --joins: 0)"
+        "--generated", type=int, metavar="N", help="generated statements per layout (1000; with --files, --joins or --paths: 0)"
     )
     parser.add_argument("--joins", type=int, default=0, metavar="N", help="generated joins per layout (0)")
+    parser.add_argument("--paths", type=int, default=0, metavar="N", help="statements per layout that try each access path (0)")
     parser.add_argument("--seed", type=int, default=1, help="of the generated statements or the draw (1)")
     parser.add_argument("--seconds", type=float, default=3600, help="no new generated statement after so long")
     parser.add_argument("--layouts", default=",".join(LAYOUTS), help="how Kunlog's tables lie (%(default)s)")
@@ -130,7 +133,7 @@ def parse() -> argparse.Namespace:
     if arguments.names and not arguments.files and not arguments.mariadb_suite:
         parser.error("names need --files; tools/test-sql runs the project's own files")
     if arguments.generated is None:
-        arguments.generated = 0 if arguments.files or arguments.joins else 1000
+        arguments.generated = 0 if arguments.files or arguments.joins or arguments.paths else 1000
     return arguments
 
 
@@ -158,7 +161,10 @@ def main() -> int:
             joins = Joins(sessions, arguments.seed)
             for outcome in joins.run(arguments.joins, deadline) if arguments.joins else []:
                 report.add(f"{layout}, seed {arguments.seed}, join {joins.ran}", outcome)
-            report.counts["same"] += generated.ran + joins.ran
+            paths = Paths(sessions, arguments.seed)
+            for outcome in paths.run(arguments.paths, deadline) if arguments.paths else []:
+                report.add(f"{layout}, seed {arguments.seed}, path statement {paths.ran}", outcome)
+            report.counts["same"] += generated.ran + joins.ran + paths.ran
     print(f"compat: {report.summary()}")
     return 1 if set(report.counts) - {"same"} else 0
 

@@ -47,6 +47,11 @@ ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partiti
 ALONE = {"long", "counts"}
 
 
+def mysql_shards(program: str, parts: list[str]) -> list[str]:
+    sizes = ["--servers", "1", "--seed", "1", "--tables", "2", "--rows", "3000"]
+    return ["tools/check-mysql-shards", "--kunlog", program, *parts, *sizes]
+
+
 def scripts(program: str) -> Checks:
     """The checks that are no test target."""
     lives = ["tools/check-lives", "--kunlog", program, "--lives", "3", "--stages", "checksums,dump"]
@@ -59,10 +64,8 @@ def scripts(program: str) -> Checks:
         "check-lives-mysql": [*lives, "--mysql"],
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
-        "check-mysql-shards": [
-            "tools/check-mysql-shards", "--kunlog", program, "quickstart", "alterations", "queues", "twins", "moves",
-            "--servers", "1", "--seed", "1", "--tables", "2", "--rows", "3000"],
-        "joins": ["tools/compat", "--kunlog", program, "--joins", "15"],
+        "check-mysql-shards": mysql_shards(program, [part for parts in shares.MYSQL_SHARD_PARTS for part in parts]),
+        "joins": ["tools/compat", "--kunlog", program, "--joins", "15", "--paths", "12"],
         "reference": ["tools/reference", program, "--check"],
     }
 
@@ -103,6 +106,7 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
         if not arguments.names:
             chosen_import = shares.IMPORTS[number % len(shares.IMPORTS)]
             checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, chosen_import]
+            checks["check-mysql-shards"] = mysql_shards(program, shares.MYSQL_SHARD_PARTS[number % len(shares.MYSQL_SHARD_PARTS)])
             for pair in ALTERNATING:
                 del checks[pair[number % 2]]
         search = checks.pop("mutants")

@@ -14,6 +14,8 @@ SUBSCRIBERS = ["subscription", "messages", "slots", "moved-rows"]
 IMPORTS = ["postgresql", "mariadb", "postgresql-values", "mariadb-values", "mariadb-proof"]
 USUAL_STREAMS = [*SUBSCRIBERS, *IMPORTS]
 LONG_STREAMS = [name for name in CHECKS if name not in USUAL_STREAMS]
+# Every run has one of these groups.
+MYSQL_SHARD_PARTS = [["quickstart", "alterations", "moves"], ["queues", "twins"]]
 
 
 @dataclass(frozen=True)

@@ -110,6 +110,9 @@ extension TypedExpression {
     case .call(let call)
     where call.signature.kind == .infixOperator && ["=", "<", "<=", ">", ">="].contains(call.signature.name): break
     case .inList(let value, _, false) where !value.relations.isEmpty: break
+    case .quantified(let signature, false, let value, let array) where signature.isNativeEquality:
+      guard case .column = value.unwrapped else { return false }
+      return array.relations.isEmpty && array.isPushable
     default: return false
     }
     return children.allSatisfy { if case .column = $0.unwrapped { true } else { $0.planParameter != nil } }

@@ -15,7 +15,7 @@ extension SQLTemplate {
     _ tablets: [TabletTarget], _ values: [StoredValue], isWrite: Bool = false, isKeyed: Bool = false
   ) -> Fragment {
     var fragment = Fragment(
-      shardID: tablets.first?.shardID ?? ShardID(rawValue: 0), tablets: tablets, sql: sql(tablets, values),
+      shardID: tablets.first?.shardID ?? ShardID(rawValue: 0), tablets: tablets, sql: sql(tablets),
       parameters: parameters.map { $0.bound(values) }, columnCount: columnCount, isWrite: isWrite,
       isKeyed: isKeyed)
     (fragment.counting, fragment.entryEffect, fragment.keyParameters) = (counting, entryEffect, keyParameters)
@@ -30,10 +30,6 @@ extension PlanParameter {
     case .constant, .nextValue: return self
     case .mysqlCall(let name, let arguments): return .mysqlCall(name, arguments.map { $0.bound(values) })
     case .parameter(let number): return .constant(Self.value(number, values))
-    case .patternBound(let number, let isEnd):
-      guard case .text(let pattern) = Self.value(number, values) else { return .constant(.null) }
-      let prefix = LikePattern.literalPrefix(of: pattern)
-      return .constant((isEnd ? LikePattern.successor(of: prefix) : prefix).map { .text($0) } ?? .null)
     case .expression(var expression):
       guard !expression.parameters.isEmpty else { return self }
       expression.parameters = expression.parameters.map { $0.bound(values) }
@@ -46,21 +42,6 @@ extension PlanParameter {
   /// The value of $n; NULL if there is none.
   fileprivate static func value(_ number: Int, _ values: [StoredValue]) -> StoredValue {
     number >= 1 && number <= values.count ? values[number - 1] : .null
-  }
-}
-
-extension SQLTemplate.Choice {
-  /// What replaces the parts; nil: nothing.
-  func replacement(_ values: [StoredValue]) -> String? {
-    switch self {
-    case .prefix(let number):
-      guard case .text(let pattern) = PlanParameter.value(number, values) else { return "" }
-      let prefix = LikePattern.literalPrefix(of: pattern)
-      return prefix.isEmpty || LikePattern.successor(of: prefix) == nil ? "" : nil
-    case .literal(let number, let literals):
-      let value = SQLLiteral.text(PlanParameter.value(number, values))
-      return literals.contains(value) ? value : nil
-    }
   }
 }
 

@@ -73,6 +73,8 @@ struct RangeTable {
   private(set) var entries: [Entry] = []
   /// Whether a query of MySQL's dialect has MIN or MAX; see `FirstRows`.
   var hasMySQLExtremes = false
+  /// Whether the statement is in MySQL's dialect, where rows come in their `ScanOrder`.
+  var keepsScanOrder = false
   /// The mode for `NotNullResults`; nil if the statement does not need them.
   var notNullMode: MySQLMode?
 

@@ -1,5 +1,6 @@
 import Metadata
 import SQLTypes
+import TabletSQL
 
 /// EXPLAIN: a plan as a tree of nodes with shards, partitions and the pushed-down SQL; printed as text or JSON in
 /// PostgreSQL's format (PostgreSQL 15 manual, EXPLAIN).
@@ -180,7 +181,7 @@ private struct Builder {
       return Explanation.Node(
         title: "Remote Query on shard \(fragment.shardID)  (tier 1: whole statement)", type: "Remote Query",
         properties: [("Shard", .number(Int(fragment.shardID.rawValue))), ("Tier", .number(1))],
-        details: plan.relations.compactMap(partitions) + [("Remote SQL", fragment.sql)],
+        details: plan.relations.compactMap(partitions) + remoteSQL(fragment),
         children: findings.steps[fragment.sql]?.nodes(plan.relations, plan.estimate, parameters: parameters) ?? [])
     case .merge(let fragments, let merge):
       let type = merge.order.isEmpty ? "Append" : "Merge Append"
@@ -295,13 +296,20 @@ private struct Builder {
         title: "Remote \(verb) on \(names.joined(separator: ", "))  (shard \(fragment.shardID))",
         type: "Remote \(verb)",
         properties: [("Relation Name", .text(names[0])), ("Shard", .number(Int(fragment.shardID.rawValue)))],
-        details: [("Remote SQL", fragment.sql)],
+        details: remoteSQL(fragment),
         children: findings.steps[fragment.sql]?.nodes(
           relations, estimate.part(of: fragments.count), parameters: parameters) ?? [],
         estimate: estimate.part(of: fragments.count),
         actual: findings.work == nil
           ? nil : input.map { findings.fragmentWork[fragment.name(in: $0)] ?? Explanation.Work() })
     }
+  }
+
+  private func remoteSQL(_ fragment: Fragment) -> [(name: String, value: String)] {
+    let sql = PathChoice.standardText(of: fragment.sql)
+    let count = PathChoice.split(fragment.sql).choices.flatMap(\.paths).count { !$0.probe.isEmpty }
+    // The steps below it show the indexes.
+    return [("Remote SQL", OptionalSQL.removed(from: sql) ?? sql)] + (count > 1 ? [("Plans Compared", "\(count)")] : [])
   }
 
   // MARK: - Writes
@@ -344,14 +352,14 @@ private struct Builder {
   }
 
   private func template(_ template: SQLTemplate) -> String {
-    template.parts.map { part in
+    template.parts.withoutPaths.map { part in
       switch part {
       case .text(let text): text
       case .table: "tablet"
       case .tabletID: "tablet id"
       case .tableOID: "table oid"
       case .keyTable: "key table"
-      case .begin, .end, .keys: ""
+      case .choice, .index, .keys: ""
       }
     }.joined()
   }
@@ -364,7 +372,6 @@ private struct Builder {
     case .mysqlCall(let name, _): name
     case .expression(let expression): expression.sql
     case .nextValue: "nextval"
-    case .patternBound(let number, _): "$\(number)"
     }
   }
 }

@@ -135,5 +135,7 @@ extension PartitionPruning.Condition.Test {
 }
 
 extension SQLTemplate {
-  fileprivate var readsKeyTables: Bool { parts.contains { if case .keyTable = $0 { true } else { false } } }
+  fileprivate var readsKeyTables: Bool {
+    parts.withoutPaths.contains { if case .keyTable = $0 { true } else { false } }
+  }
 }

@@ -47,7 +47,7 @@ struct EntrySearch: Sendable {
       var fragment = template.fragment([source.entries.leaves[leaf]], values)
       fragment.parameters.append(.constant(.text(keys.json)))
       let condition = link.condition(parameter: fragment.parameters.count, isSearched: true)
-      fragment.sql = template.sql(fragment.tablets, values, keys: [condition])
+      fragment.sql = template.sql(fragment.tablets, keys: [condition])
       return fragment
     }
     return EntryProbe(source: source, fragments: fragments, isUnique: false)

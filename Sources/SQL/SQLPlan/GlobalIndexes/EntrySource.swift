@@ -59,8 +59,8 @@ package final class EntrySource: Sendable {
     }
     var result = template
     // Entries have other columns.
-    result.keyParameters = []
-    result.parts = template.parts.flatMap { part -> [SQLTemplate.Part] in
+    (result.keyParameters, result.partsWithKeys, result.partsOfPrefix) = ([], nil, nil)
+    result.parts = template.parts.withoutPaths.flatMap { part -> [SQLTemplate.Part] in
       part == .table(0) ? [.text("(SELECT \(names.joined(separator: ", ")) FROM "), part, .text(")")] : [part]
     }
     return result

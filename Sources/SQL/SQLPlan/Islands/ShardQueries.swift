@@ -15,9 +15,11 @@ struct ShardQueries {
   let predicates: [Int: [TypedExpression]]
   /// The tables in the order of `QueryPlan.relations`.
   let planned: [Int]
+  let paths: PathPlanner
 
   func with(_ rangeTable: RangeTable) -> ShardQueries {
-    ShardQueries(rangeTable: rangeTable, image: image, rules: rules, predicates: predicates, planned: planned)
+    ShardQueries(
+      rangeTable: rangeTable, image: image, rules: rules, predicates: predicates, planned: planned, paths: paths)
   }
 
   func placement(_ colocation: Colocation) -> Placement {
@@ -34,10 +36,49 @@ struct ShardQueries {
   /// - Parameters:
   ///   - query: gets the form in which it is to be written.
   ///   - tables: in the order of their slots.
-  func writer(for query: inout Query, tables: [Int]) -> SQLWriter {
+  ///   - getsKeys: the keys of other inputs may be added to its conditions.
+  func writer(for query: inout Query, tables: [Int], getsKeys: Bool = false) -> SQLWriter {
+    let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
+    if !getsKeys { query = preparingForIndexes(query, rewriter) }
+    return with(rewriter.rangeTable).shardWriter(for: &query, tables: tables)
+  }
+
+  /// The rewrites that let an index find few rows.
+  private func preparingForIndexes(_ root: Query, _ rewriter: Rewriter) -> Query {
+    let keys = rules.contains(.pushConditions) ? UnionKeys(shards: self).conditions(in: root) : [:]
+    let predicates = predicates.merging(keys, uniquingKeysWith: +)
+    return rewriter.rewrite(root) { given, isRoot in
+      let rangeTable = rewriter.rangeTable
+      let query = isRoot ? given : adding(predicates, to: given, rangeTable)
+      let extremes = ProbeExtremes(paths: paths, rangeTable: rangeTable)
+      if rules.contains(.probeExtremes), let probes = extremes.apply(to: query) { return probes }
+      guard rules.contains(.splitLimit) else { return query }
+      return LimitDistinctKeys(paths: paths, rangeTable: rangeTable).apply(to: query) ?? query
+    }
+  }
+
+  /// Gives a subquery those conditions of the queries around it by which an index can be searched.
+  private func adding(_ predicates: [Int: [TypedExpression]], to query: Query, _ rangeTable: RangeTable) -> Query {
+    guard case .select(var select) = query.body else { return query }
+    let known = ([select.condition].compactMap(\.self) + select.from.flatMap(\.conditions)).flatMap(\.conjuncts)
+    var added: [TypedExpression] = []
+    for id in select.from.filterable.sorted() {
+      guard let pushed = predicates[id]?.filter({ !known.contains($0) }), !pushed.isEmpty,
+        let table = paths.table(id, rangeTable)
+      else { continue }
+      let searched = TablePaths(table, where: pushed, reading: nil, rangeTable).indexedConditions.map(\.source)
+      added += Set(searched).sorted().map { pushed[$0] }
+    }
+    guard !added.isEmpty else { return query }
+    select.condition = .all((select.condition?.conjuncts ?? []) + added)
+    return query.with(select)
+  }
+
+  private func shardWriter(for query: inout Query, tables: [Int]) -> SQLWriter {
     let slots = Dictionary(uniqueKeysWithValues: tables.enumerated().map { ($1, SQLWriter.TableName.slot($0)) })
     let used = QueryParts(of: query, rangeTable).usedColumns
     var writer = writer(for: &query, at: .storage, tables: slots, usedColumns: used)
+    (writer.paths, writer.usedColumns) = (paths, used)
     // A shard's nodes know formulas if the cluster has reached this level.
     if image.featureLevel < FeatureLevel.numericFormulas { writer.fusesArithmetic = false }
     for id in tables {

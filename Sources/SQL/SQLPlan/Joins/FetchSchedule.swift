@@ -341,9 +341,10 @@ package struct FetchSchedule {
       states[input] = state
       return []
     }
-    var tail = ""
+    var (tail, ordered) = ("", [SQLTemplate.Part]?.none)
     if let prefix = narrowing.prefix, let prefixRows {
       (state.extent, tail) = (.prefix(prefixRows), prefix.sql)
+      if usable.isEmpty { ordered = inputs[input].origin?.template.partsOfPrefix }
     } else if isTrial {
       let expected = estimate(input).map { Int(min($0.rows, Double(KeySet.maximumCount))) * Self.growth } ?? 0
       let rows = prefixRows == nil ? max(Self.fewRows, min(expected, 2 * KeySet.maximumCount)) : Self.fewRows
@@ -357,7 +358,8 @@ package struct FetchSchedule {
       return fragments.map { given in
         var fragment = given
         fragment.parameters.append(.constant(.integer(Int64(rows))))
-        fragment.sql += tail + " LIMIT ?\(fragment.parameters.count)"
+        fragment.sql = ordered.map { SQLTemplate.sql($0, fragment.tablets) } ?? fragment.sql + tail
+        fragment.sql += " LIMIT ?\(fragment.parameters.count)"
         return fragment
       }
     }
@@ -392,7 +394,7 @@ package struct FetchSchedule {
         fragment.parameters.append(.constant(.text(list)))
         conditions.append(link.condition(parameter: fragment.parameters.count, isSearched: searched[place]))
       }
-      fragment.sql = origin.template.sql(fragment.tablets, origin.values, keys: conditions)
+      fragment.sql = origin.template.sql(fragment.tablets, keys: conditions)
       return fragment
     }
   }

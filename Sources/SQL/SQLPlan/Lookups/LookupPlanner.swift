@@ -355,11 +355,12 @@ struct LookupPlanner {
     }
     let own = ShardQueries(
       rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules, predicates: [id: conditions],
-      planned: [id])
+      planned: [id], paths: shards.paths)
     func template(_ conditions: [TypedExpression], _ order: [SortKey]) throws(SQLError) -> SQLTemplate {
       var query = Query(Select(targets: targets, from: [.relation(id)], condition: .all(conditions)))
       query.orderBy = order
       var writer = own.writer(for: &query, tables: [id])
+      if search.first != nil { writer.wantedRows = SearchGoal.someRows }
       let text = try writer.query(query)
       return writer.template(text, columnCount: max(1, targets.count))
     }

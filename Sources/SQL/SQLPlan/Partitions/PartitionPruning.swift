@@ -132,7 +132,7 @@ package struct PartitionPruning: Sendable {
       case .parameter(let number): number >= 1 && number <= parameters.count ? parameters[number - 1] : nil
       case .mysqlCall("_uuid", let plain): value(plain[0], parameters)?.convertingUUID(to: .mysqlUUID)
       case .mysqlCall("rtrim", let padded): value(padded[0], parameters).map { KeyOrder.normalized($0, .bpchar) }
-      case .mysqlCall, .expression, .nextValue, .patternBound: nil
+      case .mysqlCall, .expression, .nextValue: nil
       }
     }
   }

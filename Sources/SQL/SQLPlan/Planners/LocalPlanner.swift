@@ -47,9 +47,13 @@ struct LocalPlanner {
     let fetched = parts.tables + parts.islands
     var inputs: [LocalInput] = []
     var narrowing = NarrowingPlanner(shards: shards, query: query, links: links)
+    let fetchesPrefix = isRepeatable && rewriter.rules.contains(.fetchFirstRows)
+    let prefix = fetchesPrefix ? narrowing.prefixTable() : nil
     for id in fetched {
+      let name = "i\(inputs.count)"
       let (input, narrowed) =
-        try rangeTable[id].isIsland ? island(id, "i\(inputs.count)") : table(id, "i\(inputs.count)")
+        try rangeTable[id].isIsland
+        ? island(id, name) : table(id, name, prefixOrder: prefix?.id == id ? prefix?.order : nil)
       inputs.append(input)
       inputs[inputs.count - 1].estimate = QueryEstimates(shards: shards).estimate(
         relation: id, columns: narrowed.columns)
@@ -58,7 +62,7 @@ struct LocalPlanner {
     }
     let keys = CatalogKeys(rangeTable, parts.virtuals, shards.predicates, catalogLinks)
     narrowing.virtuals = keys.order.map { NarrowingPlanner.Input(relation: $0, columns: usedColumns($0), tables: []) }
-    let narrowings = try narrowing.plan(fetchesPrefix: isRepeatable && rewriter.rules.contains(.fetchFirstRows))
+    let narrowings = try narrowing.plan(fetchesPrefix: fetchesPrefix)
     for place in inputs.indices { inputs[place].narrowing = narrowings[place] }
     let order = fetched + keys.order
     for id in keys.order {
@@ -112,19 +116,38 @@ struct LocalPlanner {
     return "CREATE TABLE \(name) (\(list.joined(separator: ", ")))"
   }
 
-  private func table(_ id: Int, _ name: String) throws(SQLError) -> (LocalInput, NarrowingPlanner.Input) {
+  /// - Parameter prefixOrder: set if its first rows in this order may be enough.
+  private func table(_ id: Int, _ name: String, prefixOrder: [SortKey]?) throws(SQLError) -> (
+    LocalInput, NarrowingPlanner.Input
+  ) {
     let (columns, conditions) = (usedColumns(id), shards.predicates[id] ?? [])
     var empty = Query(Select(targets: []))
     var writer = shards.writer(for: &empty, tables: [id])
     var targets: [SQLText] = []
     for index in columns { targets.append(try writer.column(id, index)) }
-    var text: SQLText = "SELECT \(targets.joined(separator: ", ")) FROM \(slot: .table(0)) AS r\(id)"
+    let head: SQLText = "SELECT \(targets.joined(separator: ", ")) FROM "
+    var text = head + writer.tablet(id, nil)
     if !conditions.isEmpty { text += " WHERE " + (try writer.filter(all: conditions)) }
     text += SQLText(slot: .keys(hasCondition: !conditions.isEmpty))
+    // Without keys, its access paths are known.
+    let select = Select(targets: [], from: [.relation(id)], condition: .all(conditions))
+    writer.usedColumns[id] = Set(columns)
+    func planned(_ goal: SearchGoal) throws(SQLError) -> SQLText? {
+      guard rewriter.rules.contains(.choosePaths), !conditions.isEmpty, let search = writer.plannedSearch(select, goal)
+      else { return nil }
+      let order = goal.order + search.tieBreakers
+      return try head + writer.rows(search) + (order.isEmpty ? "" : " ORDER BY " + writer.sortList(order))
+    }
+    let whole = try planned(SearchGoal())
+    let first = try prefixOrder.flatMap { order throws(SQLError) in
+      try planned(SearchGoal(order: order, wantedRows: query.limitPlusOffset ?? query.limit, takesSortKeys: true))
+    }
+    var template = writer.template(text + (whole ?? "") + (first ?? ""), columnCount: columns.count)
+    (template.parts, template.partsWithKeys, template.partsOfPrefix) = ((whole ?? text).parts, text.parts, first?.parts)
     let placement = shards.placement(Colocation(tables: [id], drivers: [id]))
     var input = LocalInput(
       table: name, createSQL: createTable(name, id, columns), columnCount: columns.count,
-      source: .tablets(placement, writer.template(text, columnCount: columns.count)))
+      source: .tablets(placement, template))
     if case let entry = rangeTable[id], !entry.scanOrder.isEmpty,
       let number = ["rowid", "_rowid_", "oid"].first(where: { !entry.columns.map { $0.name.lowercased() }.contains($0) }
       )
@@ -153,8 +176,9 @@ struct LocalPlanner {
       tables.contains($0.column.relation) && !colocation.tables.contains($0.source.relation)
     }
     var written = getsKeys ? island.with(select) : shards.ordered(island.with(select))
-    var writer = shards.writer(for: &written, tables: colocation.tables)
-    writer.narrowedRelation = tables.first
+    let hasLinks = links.contains { tables.contains($0.column.relation) && $0.source.relation != id }
+    var writer = shards.writer(for: &written, tables: colocation.tables, getsKeys: hasLinks)
+    if hasLinks { writer.narrowedRelation = tables.first }
     let text = try writer.query(written)
     let columns = Array(island.columns.indices)
     var input = LocalInput(

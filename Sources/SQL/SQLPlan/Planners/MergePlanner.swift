@@ -19,6 +19,9 @@ struct MergePlanner {
     var writer = shards.writer(for: &query, tables: colocation.tables)
     guard case .select(let select) = query.body else { return nil }
     writer.notePadding(of: select)
+    // The merge has its order, to which no plan may add keys.
+    var search = query.orderBy.contains(where: PartitionOrder.isKey) ? nil : writer.plannedSearch(select, of: query)
+    if writer.rangeTable.keepsScanOrder, search?.tieBreakers.isEmpty == false { search = nil }
     var targets: [SQLText] = []
     for (index, target) in select.targets.enumerated() {
       targets.append("\(try writer.expression(target)) AS c\(index + 1)")
@@ -40,7 +43,7 @@ struct MergePlanner {
       let isKeyed = type.sqliteKeyFunction != nil
       items.append(isKeyed ? sortText(key, place + 1) : writer.sortItem(key, "\(place + 1)"))
     }
-    var text: SQLText = "SELECT \(targets.joined(separator: ", "))" + (try writer.clauses(select))
+    var text: SQLText = "SELECT \(targets.joined(separator: ", "))" + (try writer.clauses(select, search))
     if !items.isEmpty { text += " ORDER BY " + items.joined(separator: ", ") }
     if let limit { text += " LIMIT " + rowLimit(limit, offset, &writer) }
     return MergePlan(

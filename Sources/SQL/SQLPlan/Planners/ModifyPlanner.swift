@@ -258,12 +258,21 @@ struct ModifyPlanner {
       let refusal: SQLText = "pg_raise('\(trusted: SQLState.unchangedRow.rawValue)', 'the row keeps its xmin')"
       sets[0].value = "(CASE WHEN \(tests.joined(separator: " AND ")) THEN \(refusal) ELSE \(sets[0].value) END)"
     }
-    var text: SQLText =
+    let assignments: SQLText =
       action.event == .delete
-      ? "DELETE FROM \(slot: .table(0))"
-      : "UPDATE \(slot: .table(0)) SET "
-        + UnvalidatedChecks.sets(sets, of: table, analyzer.planner).joined(separator: ", ")
-    if let condition { text += " WHERE \(try writer.filter(condition))" }
+      ? "" : " SET " + UnvalidatedChecks.sets(sets, of: table, analyzer.planner).joined(separator: ", ")
+    var text: SQLText = action.event == .delete ? "DELETE FROM " : "UPDATE "
+    writer.paths = PathPlanner(analyzer.planner, rules: analyzer.planner.session.rules)
+    let goal = SearchGoal(
+      ignoresOrder: rows.returning.values.isEmpty && !shiftsKeys && !computed.contains(where: \.isVolatile))
+    if !givesKey,
+      let search = writer.plannedSearch(Select(targets: [], from: [.relation(target)], condition: condition), goal)
+    {
+      text += try writer.rows(search, between: assignments)
+    } else {
+      text += SQLText(slot: .table(0)) + assignments
+      if let condition { text += " WHERE \(try writer.filter(condition))" }
+    }
     let returned = rows.returning.values + writer.writtenColumns(checks?.written ?? [], of: table, target)
     text += try writer.returning(returned)
     var plan = ModifyPlan(

@@ -173,6 +173,7 @@ package struct Planner: Sendable {
       }
     var isVolatile = false
     analyzer.mysql = statement.mysqlMode
+    analyzer.rangeTable.keepsScanOrder = statement.mysqlMode != nil
     ExpressionConditions(analyzer: analyzer).beginStatement()
     analyzer.dependencies.isMySQL = analyzer.mysql != nil
     let plan: Plan

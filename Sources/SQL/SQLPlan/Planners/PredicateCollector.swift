@@ -54,7 +54,7 @@ struct PredicateCollector {
   private mutating func collect(_ select: Select) {
     var inner = select.condition?.conjuncts ?? []
     for node in select.from { collect(node, isInner: true, &inner) }
-    filter(select.from, by: inner + Self.derived(inner))
+    filter(select.from, by: inner + Self.derived(inner) { $0.planParameter != nil })
   }
 
   private mutating func filter(_ from: [FromNode], by conjuncts: [TypedExpression]) {
@@ -222,18 +222,20 @@ struct PredicateCollector {
   }
 
   /// `a = b` and `a = 5` imply `b = 5`.
-  private static func derived(_ conjuncts: [TypedExpression]) -> [TypedExpression] {
+  ///
+  /// - Parameter isValue: whether an expression is the same for all rows.
+  static func derived(_ conjuncts: [TypedExpression], isValue: (TypedExpression) -> Bool) -> [TypedExpression] {
     var equalities: [(TypedExpression, TypedExpression)] = []
     var constants: [(TypedExpression, TypedExpression.Call, Int)] = []
     for case .call(let call) in conjuncts where call.signature.name == "=" && call.arguments.count == 2 {
       let (left, right) = (call.arguments[0], call.arguments[1])
       guard left.type.base == right.type.base else { continue }
-      if case .column = left, case .column = right {
-        equalities.append((left, right))
-      } else if case .column = left, right.planParameter != nil {
+      if case .column = left, isValue(right) {
         constants.append((left, call, 0))
-      } else if case .column = right, left.planParameter != nil {
+      } else if case .column = right, isValue(left) {
         constants.append((right, call, 1))
+      } else if case .column = left, case .column = right {
+        equalities.append((left, right))
       }
     }
     var result: [TypedExpression] = []

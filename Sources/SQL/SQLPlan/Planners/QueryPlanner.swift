@@ -13,6 +13,7 @@ final class QueryPlanner {
   private let query: Query
   private let parts: QueryParts
   private let collector: PredicateCollector
+  private let paths: PathPlanner
   private let isMySQL: Bool
   private let hasSubqueries: Bool
   /// See `KeepScanOrder`.
@@ -23,6 +24,7 @@ final class QueryPlanner {
 
   init(rangeTable written: RangeTable, planner: Planner, query given: Query, isMySQL: Bool = false) {
     (image, rules, evaluate) = (planner.image, planner.session.rules, planner.evaluate)
+    paths = PathPlanner(planner, rules: rules)
     var written = written
     var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
     let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
@@ -58,6 +60,9 @@ final class QueryPlanner {
     if written.entries.count > 3, rules.contains(.splitLimit), rules.contains(.lookUpRows) {
       query = JoinBranches.apply(to: query, rewriter, keepsOrder: isMySQL)
     }
+    if queryCount > 1, rules.contains(.splitLimit), query.limit != nil {
+      LimitBarriers(rewriter: rewriter).apply(to: query)
+    }
     if ReadIndexValues.applies(to: written) {
       let rule = ReadIndexValues(rewriter: rewriter, planner: planner)
       query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
@@ -87,7 +92,9 @@ final class QueryPlanner {
       && HashLargeJoins.applies(to: query, shards(rangeTable))
     if !parts.tables.isEmpty, parts.virtuals.isEmpty, !parts.mustStayLocal, !isHashed {
       let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
-      let joined = joiningSubqueries(of: query, for: .aggregates, rewriter)
+      // SQLite would merge them too, but only after their access paths are chosen.
+      let merged = isMySQL || parts.identifiesRows(rangeTable) ? query : mergingSubqueries(of: query, rewriter)
+      let joined = joiningSubqueries(of: merged, for: .aggregates, rewriter)
       var ordered = shards(rewriter.rangeTable).ordered(joined)
       if isMySQL, parts.tables.count > 1 {
         let rule = ScanJoinsByKey(rewriter: rewriter, usedColumns: parts.usedColumns)
@@ -122,7 +129,18 @@ final class QueryPlanner {
 
   private func shards(_ rangeTable: RangeTable) -> ShardQueries {
     ShardQueries(
-      rangeTable: rangeTable, image: image, rules: rules, predicates: collector.predicates, planned: parts.tables)
+      rangeTable: rangeTable, image: image, rules: rules, predicates: collector.predicates, planned: parts.tables,
+      paths: paths)
+  }
+
+  private func mergingSubqueries(of query: Query, _ rewriter: Rewriter) -> Query {
+    guard rewriter.rules.contains(.mergeSubqueries),
+      !parts.subqueries.isEmpty || parts.hasSingleRows || !query.commonTables.isEmpty
+    else { return query }
+    return rewriter.rewrite(CommonTableMoves(rewriter: rewriter).inlining(in: query)) { query, _ in
+      MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
+        .map { reducingOuterJoins(of: $0, rewriter) }
+    }
   }
 
   private func joiningSubqueries(of query: Query, for purpose: JoinSubqueries.Purpose, _ rewriter: Rewriter) -> Query {
@@ -205,22 +223,15 @@ final class QueryPlanner {
     }
     // A fallback seldom runs, so it is not worth a search for aggregates to split.
     let best = try distributed(
-      by: isFallback ? plain.subtracting([.splitAggregates]) : isHashed ? rules.subtracting([.colocateJoins]) : rules)
+      by: isFallback
+        ? plain.subtracting([.splitAggregates, .choosePaths]) : isHashed ? rules.subtracting([.colocateJoins]) : rules)
     return best.isPlain ? [best.plan] : [best.plan, try distributed(by: plain.subtracting([.lookUpRows])).plan]
   }
 
   /// - Returns: also whether it can be the last of `QueryPlan.distributed`.
   private func distributed(by rules: Set<Rule>) throws(SQLError) -> (plan: DistributedPlan, isPlain: Bool) {
     let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
-    var query = query
-    if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty || parts.hasSingleRows || !query.commonTables.isEmpty
-    {
-      query = CommonTableMoves(rewriter: rewriter).inlining(in: query)
-      query = rewriter.rewrite(query) { query, _ in
-        MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
-          .map { reducingOuterJoins(of: $0, rewriter) }
-      }
-    }
+    var query = mergingSubqueries(of: query, rewriter)
     if rules.contains(.pushConditions), !parts.subqueries.isEmpty, !parts.tables.isEmpty, !parts.isVolatile,
       !parts.identifiesRows(rangeTable)
     {

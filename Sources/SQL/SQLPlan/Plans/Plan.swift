@@ -1,6 +1,5 @@
 import Metadata
 import SQLTypes
-import TabletSQL
 
 // The planner's output for the executor. A plan is made once per statement text and parameter types, and cached; `bind`
 // turns it and the parameter values into the fragments to send. These are all values: no I/O happens here.
@@ -115,8 +114,6 @@ package indirect enum PlanParameter: Sendable, Hashable {
   case expression(LocalExpression)
   /// The next value of a sequence, once per row.
   case nextValue(ObjectID)
-  /// The first text that can match the LIKE pattern in $n, or the first behind all that can. `bind` replaces it.
-  case patternBound(Int, isEnd: Bool)
   /// The result of a `MySQLFunction`.
   case mysqlCall(String, [PlanParameter])
 }
@@ -165,73 +162,6 @@ package struct TabletTarget: Sendable, Hashable {
     self.tabletID = tabletID
     self.shardID = shardID
     self.epoch = epoch
-  }
-}
-
-/// SQL for a storage engine, with placeholders for tablets; a table becomes `t<tablet id>`.
-package struct SQLTemplate: Sendable, Hashable {
-  package enum Part: Sendable, Hashable {
-    case text(String)
-    /// The quoted table name of the tablet in this slot.
-    case table(Int)
-    /// The id of the tablet in this slot, as a number.
-    case tabletID(Int)
-    /// The oid of that tablet's table.
-    case tableOID(Int)
-    /// The quoted name of a key table (`KeyTable`) of the tablet in this slot, given the index of each partition.
-    case keyTable(Int, part: Int, indexes: [ObjectID: ObjectID])
-    /// The parts up to `end` depend on a parameter's value.
-    case begin(Choice)
-    case end
-    /// The end of FROM or WHERE in an input, where `FetchSchedule` adds conditions.
-    case keys(hasCondition: Bool)
-  }
-  /// How a parameter's value changes the SQL, so that SQLite sees which index can serve it.
-  package enum Choice: Sendable, Hashable {
-    /// The parts are used only if $n is a LIKE pattern that does not begin with a wildcard.
-    case prefix(Int)
-    /// If $n equals one of these literals of SQLite's SQL, the literal replaces the parts.
-    case literal(Int, [String])
-  }
-  package var parts: [Part]
-  package var parameters: [PlanParameter]
-  /// The number of result columns; 0: no rows.
-  package var columnCount: Int
-  /// See `ShardFragment.counting`.
-  package var counting: RowCounting?
-  var entryEffect = EntryEffect.unknown
-  var keyParameters: [Int] = []
-
-  package init(parts: [Part], parameters: [PlanParameter], columnCount: Int) {
-    self.parts = parts
-    self.parameters = parameters
-    self.columnCount = columnCount
-  }
-
-  /// The text for these tablets and values of $1, $2 …
-  package func sql(_ tablets: [TabletTarget], _ values: [StoredValue] = [], keys: [String] = []) -> String {
-    var text = ""
-    text.reserveCapacity(parts.reduce(0) { if case .text(let piece) = $1 { $0 + piece.utf8.count } else { $0 + 12 } })
-    var isSkipped = false
-    for part in parts where !isSkipped || part == .end {
-      switch part {
-      case .begin(let choice):
-        let instead = choice.replacement(values)
-        text += instead ?? ""
-        isSkipped = instead != nil
-      case .end: isSkipped = false
-      case .keys(let hasCondition):
-        if !keys.isEmpty { text += (hasCondition ? " AND " : " WHERE ") + keys.joined(separator: " AND ") }
-      case .keyTable(let slot, let part, let indexes):
-        let index = indexes[tablets[slot].tableID] ?? ObjectID(rawValue: 0)
-        text += "\"\(KeyTable.prefix(index))\(part)\""
-      case .text(let piece): text += piece
-      case .table(let slot): text += "\"t" + String(tablets[slot].tabletID.rawValue) + "\""
-      case .tabletID(let slot): text += "\(tablets[slot].tabletID)"
-      case .tableOID(let slot): text += "\(tablets[slot].tableID)"
-      }
-    }
-    return text
   }
 }
 

@@ -22,6 +22,8 @@ package enum Rule: String, CaseIterable, Sendable {
   case lookUpRows = "look_up_rows"
   case fuseArithmetic = "fuse_arithmetic"
   case globalIndexes = "global_indexes"
+  case choosePaths = "choose_paths"
+  case probeExtremes = "probe_extremes"
 
   package var settingName: String { "kunlog.enable_" + rawValue }
 
@@ -37,6 +39,9 @@ package enum Rule: String, CaseIterable, Sendable {
     case .groupJoins: "Joins those tables of a query on the shards that lie together partition by partition."
     case .fuseArithmetic: "Computes sums and products of numerics in one step."
     case .globalIndexes: "Reads a global index instead of asking every piece of a split table."
+    case .choosePaths:
+      "Names the indexes and the order of a join for a shard, which compares plans where estimates cannot decide."
+    case .probeExtremes: "Takes min and max from the ends of an index."
     case .pushConditions: "Lets shards filter each table by the conditions that concern only it."
     case .implyFromOr: "Finds conditions for single tables in an OR over several."
     case .mergeSubqueries: "Makes a view or subquery that only joins and filters a part of the query around it."

@@ -22,6 +22,16 @@ struct SQLText: Hashable {
   init(parameter number: Int) { (text, lastParameter) = ("?\(number)", number) }
   init(slot part: SQLTemplate.Part) { slots = [Slot(offsetBytes: 0, part: part)] }
 
+  typealias Path = (test: SQLText, probe: SQLText, sql: SQLText)
+
+  /// A `PathChoice`.
+  init(standard: SQLText, paths: [Path]) {
+    let parts = paths.map { SQLTemplate.Path(test: $0.test.parts, probe: $0.probe.parts, sql: $0.sql.parts) }
+    self.init(slot: .choice(standard: standard.parts, paths: parts))
+    lastParameter = paths.flatMap { [$0.test, $0.probe, $0.sql] }.map(\.lastParameter).reduce(
+      standard.lastParameter, max)
+  }
+
   var isEmpty: Bool { text.isEmpty && slots.isEmpty }
 
   /// The SQL of what names no tablet: a definition, or what the compute node runs.
@@ -144,22 +154,6 @@ enum SQLLiteral {
     case .real(-.infinity): "(-9e999)"
     case .blob: "x" + TabletSchema.literal(value).dropFirst()
     default: TabletSchema.literal(value)
-    }
-  }
-
-  /// The literals that a text has between two others.
-  static func all(in text: String, between head: String, and tail: String) -> [String] {
-    let quote = UInt8(ascii: "'")
-    return text.ranges(of: head).compactMap { start in
-      let rest = text.utf8[start.upperBound...]
-      // Two quotes in a row end the literal and open it again.
-      var isOpen = false
-      let literal = rest.prefix { byte in
-        if byte == quote { isOpen.toggle() }
-        return isOpen || byte == quote || rest.first != quote && "0123456789-.".utf8.contains(byte)
-      }
-      guard !literal.isEmpty, rest[literal.endIndex...].starts(with: tail.utf8) else { return nil }
-      return String(decoding: literal, as: UTF8.self)
     }
   }
 }

@@ -10,7 +10,7 @@ extension SQLWriter {
     }
     guard case .select(var select) = query.body, !select.isGrouped, query.limit == nil, query.offset == nil,
       query.commonTables.isEmpty, let condition = select.condition
-    else { return "EXISTS (\(try self.query(query)))" }
+    else { return try firstRow(query) }
     let own = Set(select.from.flatMap(\.relations))
     var inner: [TypedExpression] = []
     var tests: [SQLText] = []
@@ -24,10 +24,16 @@ extension SQLWriter {
         if condition.isVolatile { inner.append(conjunct) }
       }
     }
-    guard !tests.isEmpty else { return "EXISTS (\(try self.query(query)))" }
+    guard !tests.isEmpty else { return try firstRow(query) }
     select.condition = inner.count > 1 ? .and(inner) : inner.first
     var rest = query
     rest.body = .select(select)
-    return "(\(tests.joined(separator: " AND ")) AND EXISTS (\(try self.query(rest))))"
+    return "(\(tests.joined(separator: " AND ")) AND \(try firstRow(rest)))"
+  }
+
+  private mutating func firstRow(_ query: Query) throws(SQLError) -> SQLText {
+    if case .select = query.body, query.commonTables.isEmpty { wantedRows = .constant(.integer(1), .int8) }
+    defer { wantedRows = nil }
+    return "EXISTS (\(try self.query(query)))"
   }
 }

@@ -27,10 +27,9 @@ extension SQLWriter {
     guard relations.count == 1, let relation = relations.first, tables[relation]?.slot != nil,
       case let indexes = rangeTable[relation].indexes, !indexes.expressions.isEmpty || !indexes.conditions.isEmpty
     else { return nil }
-    guard whole.contains({ if case .constant = $0 { true } else { false } }) else {
-      return try comparisonWithParameter(whole, relation)
-    }
-    guard let text = definitionText(whole, of: relation, isKey: false) else { return nil }
+    guard whole.contains({ if case .constant = $0 { true } else { false } }),
+      let text = definitionText(whole, of: relation, isKey: false)
+    else { return nil }
     let isDefined =
       indexes.expressions.contains(indexKey(text, whole.type).plain)
       || indexes.conditions.contains { $0.contains(text.plain) }
@@ -38,30 +37,5 @@ extension SQLWriter {
     inlinesConstants = true
     defer { inlinesConstants = false }
     return try plainExpression(whole)
-  }
-
-  /// `state = $1`, where a partial index has the condition `state = 'open'`: with that value, the SQL has the literal.
-  private mutating func comparisonWithParameter(
-    _ whole: TypedExpression, _ relation: Int
-  ) throws(SQLError) -> SQLText? {
-    let conditions = rangeTable[relation].indexes.conditions
-    guard !conditions.isEmpty, case .call(let call) = whole, call.signature.isNativeComparison,
-      let place = call.arguments.firstIndex(where: { $0.relations.isEmpty }),
-      case .parameter(let number, _) = call.arguments[place].unwrapped
-    else { return nil }
-    // A slot in place of the parameter shows what stands before and after a literal.
-    let argument = call.arguments[place]
-    var example = SQLWriter(definitionOver: rangeTable, relation)
-    example.replacements[argument] = SQLText(slot: .end)
-    guard let parts = try? example.expression(whole).parts, parts.count == 3, case .text(let head) = parts[0],
-      case .text(let tail) = parts[2]
-    else { return nil }
-    let literals = conditions.flatMap { SQLLiteral.all(in: $0, between: head, and: tail) }
-    guard !literals.isEmpty else { return nil }
-    let written: SQLText = "\(slot: .begin(.literal(number, literals)))\(try expression(argument))\(slot: .end)"
-    let outer = replacements
-    defer { replacements = outer }
-    replacements[argument] = written
-    return try self.call(call)
   }
 }

@@ -15,7 +15,7 @@ extension SQLWriter {
     var inner = Select(targets: [], from: select.from)
     (inner.condition, inner.isOrdered) = (select.condition, select.isOrdered)
     let names = try nameOuterColumns(in: order.map(\.expression), of: inner, &columns)
-    let rows = try clauses(inner)
+    let rows = try clauses(inner, plannedSearch(inner, SearchGoal()))
     let keys = try withOuterNames(names) { (writer) throws(SQLError) in try writer.sortList(order) }
     let text: SQLText = "(SELECT \(columns.joined(separator: ", "))\(rows) ORDER BY \(keys) LIMIT -1) AS \(source)"
     let outer = (replacements, aggregateOrder)

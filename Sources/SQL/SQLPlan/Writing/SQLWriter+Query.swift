@@ -24,6 +24,8 @@ extension SQLWriter {
       try given.checkRecursiveTerm(rangeTable)
       let table = given.withDistinctSteps(&rangeTable)
       let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
+      let wasInSource = exchange(&isInSource, with: true)
+      defer { isInSource = wasInSource }
       let packed = try definition(packing: table, columns: columns, in: query)
       let definition = if let packed { packed } else { try definition(of: table, in: query) }
       hoisted?.append("q\(table.id)(\(columns)) AS \(definition)")
@@ -84,6 +86,7 @@ extension SQLWriter {
   }
 
   private mutating func plainSelect(_ select: Select, _ query: Query, from: SQLText?) throws(SQLError) -> SQLText {
+    let search = from == nil ? plannedSearch(select, of: query) : nil
     var targets: [SQLText] = []
     for (index, target) in select.targets.enumerated() {
       var text = try expression(target)
@@ -103,11 +106,11 @@ extension SQLWriter {
     }
     let names = try nameOuterColumns(in: select.groupBy + sorted, of: select, &targets)
     var text: SQLText = "SELECT \(select.distinct == .all ? "DISTINCT " : "")\(targets.joined(separator: ", "))"
-    text += try clauses(select, from: from, outerNames: names)
-    if !query.orderBy.isEmpty {
+    text += try clauses(select, search, from: from, outerNames: names)
+    if case let order = query.orderBy + (search?.tieBreakers ?? []), !order.isEmpty {
       text +=
         " ORDER BY "
-        + (try withOuterNames(names) { (writer) throws(SQLError) in try writer.selectOrder(query.orderBy, select) })
+        + (try withOuterNames(names) { (writer) throws(SQLError) in try writer.selectOrder(order, select) })
     }
     guard !names.isEmpty else { return text + (try limits(query)) }
     heaviest += Self.queryWeight
@@ -116,12 +119,15 @@ extension SQLWriter {
   }
 
   /// FROM to HAVING; FROM and WHERE may already be written.
-  mutating func clauses(_ select: Select, from source: SQLText? = nil, outerNames: OuterNames = [:]) throws(SQLError)
+  mutating func clauses(_ select: Select, _ search: Search?, from source: SQLText? = nil, outerNames: OuterNames = [:])
+    throws(SQLError)
     -> SQLText
   {
     var text: SQLText = ""
     if let source {
       text += " FROM " + source
+    } else if let search {
+      text += " FROM " + (try rows(search))
     } else if !select.from.isEmpty {
       var items: [SQLText] = []
       for (index, node) in select.from.enumerated() {
@@ -131,7 +137,7 @@ extension SQLWriter {
       }
       text += " FROM " + items.joined(separator: select.isOrdered ? " CROSS JOIN " : ", ")
     }
-    if source == nil, let condition = select.condition {
+    if source == nil, search == nil, let condition = select.condition {
       text += " WHERE "
       // If an index has all columns of the first conditions, SQLite scans that and looks up each row, at ten times the cost.
       if let (id, index) = unindexedColumn, select.from.first == .relation(id) {
@@ -192,7 +198,7 @@ extension SQLWriter {
     targets.append("row_number() OVER (PARTITION BY \(partition.joined(separator: ", "))\(inner)) AS n")
     let names = try nameOuterColumns(in: select.groupBy, of: select, &targets)
     var text: SQLText = "SELECT \(outputList(query.columns)) FROM (SELECT \(targets.joined(separator: ", "))"
-    text += try clauses(select, outerNames: names) + ") WHERE n = 1"
+    text += try clauses(select, plannedSearch(select, of: query), outerNames: names) + ") WHERE n = 1"
     if !order.isEmpty { text += " ORDER BY " + order.joined(separator: ", ") }
     return text + (try limits(query))
   }
@@ -200,7 +206,7 @@ extension SQLWriter {
   // MARK: - FROM
 
   /// - Parameter isPadded: whether a RIGHT or FULL JOIN follows.
-  private mutating func from(_ node: FromNode, isNested: Bool, isPadded: Bool = false, isOrdered: Bool = false)
+  mutating func from(_ node: FromNode, isNested: Bool, isPadded: Bool = false, isOrdered: Bool = false)
     throws(SQLError) -> SQLText
   {
     switch node {
@@ -215,7 +221,12 @@ extension SQLWriter {
       }
       var text = try from(
         left, isNested: false, isPadded: isPadded || kind == .right || kind == .full, isOrdered: isOrdered)
+      let outerNames = indexNames
+      if kind == .left, case .relation(let id) = right, let condition {
+        indexNames[id] = paths?.lookup(of: id, on: condition, self)
+      }
       text += " \(keyword) \(try from(right, isNested: true))"
+      indexNames = outerNames
       if let condition, kind == .inner, isPadded {
         // SQLite 3.40 would test a constant condition once, and end the whole query if it is false.
         var tests: [SQLText] = []
@@ -293,7 +304,10 @@ extension SQLWriter {
   }
 
   private mutating func relation(_ id: Int) throws(SQLError) -> SQLText {
+    let wasInSource = exchange(&isInSource, with: !isPacked(id))
+    defer { isInSource = wasInSource }
     switch rangeTable[id].source {
+    case .table where tables[id]?.slot != nil && lookups[id] == nil: return tablet(id, indexNames[id])
     case .table, .virtual:
       let table: SQLText
       switch tables[id] {

@@ -46,6 +46,18 @@ struct SQLWriter {
   var unindexedColumn: (relation: Int, index: Int)?
   /// The SELECT that reads this relation gets `SQLTemplate.Part.keys`.
   var narrowedRelation: Int?
+  /// nil: SQLite chooses all indexes.
+  var paths: PathPlanner?
+  /// By relation; a missing one is read whole.
+  var usedColumns: [Int: Set<Int>] = [:]
+  /// The indexes of the plan that is being written.
+  var indexNames: [Int: IndexName] = [:]
+  /// False within a `PathChoice`.
+  var offersChoices = true
+  /// Inside an entry of FROM or WITH, which SQLite may merge into the query around it.
+  var isInSource = false
+  /// The number of rows after which the reader of the next SELECT stops.
+  var wantedRows: TypedExpression?
   /// Inside an expression of RETURNING: see `returning`.
   private(set) var isReturning = false
   /// Inside an expression whose weight is known; see `expression`.
@@ -163,7 +175,6 @@ struct SQLWriter {
       {
         return try self.expression(plain)
       }
-      if let like = try likeWithRange(call) { return like }
       if let equality = try equalityWithRange(call) { return equality }
       if let equality = try equalityOfFloats(call) { return equality }
       if let formula = try formula(expression) { return formula }
@@ -402,8 +413,8 @@ struct SQLWriter {
   }
 
   private mutating func subquery(_ subquery: TypedSubquery) throws(SQLError) -> SQLText {
-    let outerWeight = exchange(&heaviest, with: 0)
-    defer { heaviest = max(outerWeight, heaviest + subquery.wrapperWeight) }
+    let (outerWeight, wasInSource) = (exchange(&heaviest, with: 0), exchange(&isInSource, with: false))
+    defer { (heaviest, isInSource) = (max(outerWeight, heaviest + subquery.wrapperWeight), wasInSource) }
     switch subquery.kind {
     case .exists: return try exists(subquery.query)
     case .scalar:
@@ -428,8 +439,13 @@ struct SQLWriter {
     if isEquality, tests.allSatisfy({ $0.type.sqliteKeyFunction == nil }) {
       var values: [SQLText] = []
       for test in tests { values.append(key(try expression(test), test.type)) }
-      let left = values.count == 1 ? values[0] : "(\(values.joined(separator: ", ")))"
-      return "(\(left) \(isAll ? "NOT " : "")IN (\(try self.query(query))))"
+      let (test, rows): (SQLText, SQLText) = (isAll ? "NOT IN" : "IN", try self.query(query))
+      if values.count == 1 { return "(\(values[0]) \(test) (\(rows)))" }
+      // SQLite searches no index by a union's rows. And without LIMIT it may use an index of the subquery's table that has the
+      // columns in another order, where it takes NULL for equal to NULL (3.40.1 and 3.46.1).
+      heaviest += Self.queryWeight
+      return
+        "((\(values.joined(separator: ", "))) \(test) (SELECT \(outputList(query.columns)) FROM (\(rows)) LIMIT -1))"
     }
     // SQLite would compute a subquery around the comparison once for all rows.
     if tests.count == 1, tests[0].isVolatile, let type = query.columns[0].type.base.arrayType,

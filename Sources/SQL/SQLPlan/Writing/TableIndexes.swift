@@ -16,12 +16,10 @@ struct TableIndexes {
   }
 
   var keys: [Keys] = []
-  /// If there are such keys: the column that identifies a row.
-  var rowColumn = ""
+  /// If there are such keys: the columns that identify a row.
+  var rowColumns: [String] = []
   /// Column indexes of unique indexes.
   var uniqueColumns: [Set<Int>] = []
-  /// Column indexes of a primary key with several columns, if MySQL's dialect has declared it: see `KeyBound`.
-  var compoundKey: [Int] = []
   /// Keys of B-trees that are expressions, as SQLite has them.
   var expressions: [String] = []
   /// Conditions of partial indexes, as SQLite has them.
@@ -35,11 +33,6 @@ struct TableIndexes {
     let indexes = image.indexes(of: table.id)
     for index in indexes where index.options.isOrdered {
       expressions += index.parts.compactMap { $0.expression?.storageExpression }
-      if index.constraint == .primaryKey, index.parts.count > 1,
-        MySQLTable(table, image).declared(index.parts[0].column - 1) != nil
-      {
-        compoundKey = index.parts.map { $0.column - 1 }
-      }
       if index.parts.contains(where: { table.type(of: $0).hasSpellings }) {
         findsSpellings = image.featureLevel >= FeatureLevel.exactValues
       }
@@ -53,22 +46,25 @@ struct TableIndexes {
       keys += tables.map { Keys(kind: $0.kind, part: $0.part, value: $0.value, indexes: counterparts) }
     }
     guard !keys.isEmpty else { return }
-    let rowColumns = TabletSchema.keyColumns(table, indexes: indexes)
-    // A partition may have a primary key of its own.
-    let isUniform = image.leaves(of: table.id).allSatisfy {
-      TabletSchema.keyColumns($0, indexes: image.indexes(of: $0.id)) == rowColumns
-    }
-    // SQLite scans the table for a condition on a key of several columns.
-    guard isUniform, rowColumns.count == 1 else {
+    guard let columns = Self.rowColumns(of: table, image) else {
       keys = []
       return
     }
-    rowColumn = rowColumns[0]
+    rowColumns = columns
     uniqueColumns = indexes.filter { $0.isAlwaysUnique && $0.servesAllRows }.map { Set($0.parts.map { $0.column - 1 }) }
   }
 
+  /// See `TabletSchema.keyColumns`; nil if a partition has a primary key of its own.
+  static func rowColumns(of table: TableDefinition, _ image: Image) -> [String]? {
+    let columns = TabletSchema.keyColumns(table, indexes: image.indexes(of: table.id))
+    let isUniform = image.leaves(of: table.id).allSatisfy {
+      TabletSchema.keyColumns($0, indexes: image.indexes(of: $0.id)) == columns
+    }
+    return isUniform ? columns : nil
+  }
+
   /// The index on each partition; nil if one lacks it.
-  private static func counterparts(
+  static func counterparts(
     of index: IndexDefinition, _ table: TableDefinition, _ image: Image
   ) -> [ObjectID: ObjectID]? {
     guard table.partitioning != nil else { return [table.id: index.id] }

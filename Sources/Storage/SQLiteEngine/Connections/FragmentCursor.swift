@@ -2,7 +2,6 @@ import SQLTypes
 import SQLite
 import StorageEngine
 import StorageModel
-import TabletSQL
 
 /// Runs a fragment on a connection, once per parameter row, and returns its rows in batches. A write that fails or is
 /// abandoned is undone alone; the transaction goes on.
@@ -24,11 +23,12 @@ final class FragmentCursor: @unchecked Sendable {
 
   private let connection: TabletConnection
   private let fragment: Fragment
+  /// The fragment's SQL as it is, and with the access paths for the present row of parameters.
+  private var given: SQLiteStatement?
   private var statement: SQLiteStatement?
   /// Offset of the next run's parameters.
   private var offset = 0
   private var runsLeft: Int
-  private var isBound = false
   private var hasSavepoint = false
   private let mark: Int
   /// From the first row until the cursor is done.
@@ -60,13 +60,8 @@ final class FragmentCursor: @unchecked Sendable {
     }
     do throws(EngineFailure) {
       var rows = EncodedRows(count: 0, bytes: [])
-      let statement = try prepared()
       while true {
-        if !isBound {
-          try bind(statement)
-          connection.recorder?.startCounting()
-          isBound = true
-        }
+        let statement = try bound()
         if try step(statement) {
           guard fragment.resultColumns > 0 else { continue }
           statement.appendRow(to: &rows.bytes)
@@ -80,12 +75,11 @@ final class FragmentCursor: @unchecked Sendable {
             fragment.counting.flatMap { connection.recorder?.affectedRows($0) } ?? UInt64(max(0, connection.changes))
         }
         statement.release()
-        isBound = false
+        self.statement = nil
         runsLeft -= 1
         guard runsLeft == 0 else { continue }
         if hasSavepoint { try connection.run("RELEASE fragment") }
-        isDone = true
-        self.statement = nil
+        (isDone, given) = (true, nil)
         return rows
       }
     } catch {
@@ -102,7 +96,7 @@ final class FragmentCursor: @unchecked Sendable {
     guard !isDone else { return }
     isDone = true
     statement?.release()
-    (statement, budget) = (nil, nil)
+    (given, statement, budget) = (nil, nil, nil)
     guard fragment.isWrite else { return }
     // SQLite undoes a failed statement. It does not undo one that was abandoned between rows, nor earlier runs with
     // other parameter rows.
@@ -121,11 +115,21 @@ final class FragmentCursor: @unchecked Sendable {
     throw failure
   }
 
-  private func prepared() throws(EngineFailure) -> SQLiteStatement {
+  /// The statement for the present row of parameters.
+  private func bound() throws(EngineFailure) -> SQLiteStatement {
     if let statement { return statement }
+    let chosen = try connection.choosingPaths(of: prepared()) { (query) throws(EngineFailure) in _ = try bind(query) }
+    statement = chosen
+    offset = try bind(chosen)
+    connection.recorder?.startCounting()
+    return chosen
+  }
+
+  private func prepared() throws(EngineFailure) -> SQLiteStatement {
+    if let given { return given }
     if fragment.lockWait == .skipLocked { connection.setHeldRows(fragment.heldRows) }
-    let prepared = try prepare()
-    statement = prepared
+    let prepared = try connection.prepareFragment(fragment.sql)
+    given = prepared
     guard prepared.columnCount == fragment.resultColumns || fragment.resultColumns == 0 else {
       throw EngineFailure(
         error: SQLError(
@@ -149,15 +153,10 @@ final class FragmentCursor: @unchecked Sendable {
     return prepared
   }
 
-  private func prepare() throws(EngineFailure) -> SQLiteStatement {
-    do throws(EngineFailure) { return try connection.prepare(fragment.sql) } catch {
-      guard let plain = OptionalSQL.removed(from: fragment.sql) else { throw error }
-      return try connection.prepare(plain)
-    }
-  }
-
-  private func bind(_ statement: SQLiteStatement) throws(EngineFailure) {
-    guard fragment.parameterColumns > 0 else { return }
+  /// Returns the offset of the next row of parameters.
+  private func bind(_ statement: SQLiteStatement) throws(EngineFailure) -> Int {
+    guard fragment.parameterColumns > 0 else { return offset }
+    var offset = offset
     let used = statement.parameterCount
     let isWhole = fragment.parameters.withUnsafeBytes { bytes in
       for column in 0..<fragment.parameterColumns {
@@ -176,6 +175,7 @@ final class FragmentCursor: @unchecked Sendable {
     guard isWhole else {
       throw EngineFailure(error: SQLError(.protocolViolation, "the fragment's parameters are damaged"))
     }
+    return offset
   }
 
   /// Goes to the next row; false after the last. If a constraint is violated, the error names the row.

@@ -126,7 +126,7 @@ package final class TabletConnection: @unchecked Sendable {
     var options = SQLiteDatabase.Options()
     options.cacheKilobytes = cacheKilobytes
     options.busyTimeoutMilliseconds = 10_000
-    options.statementCacheSize = purpose == .reader ? 16 : 32
+    options.statementCacheSize = 32
     return options
   }
 
@@ -320,6 +320,13 @@ package final class TabletConnection: @unchecked Sendable {
 
   /// Sets what now(), current_user and similar functions return.
   func setSession(_ session: ShardSession) { functions?.setSession(session) }
+
+  /// Runs queries that the client has not asked for, so it gets none of their warnings.
+  func withoutWarnings<Value>(_ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
+    let noteError = functions?.context.noteError.take()
+    defer { functions?.context.noteError = noteError }
+    return try body()
+  }
 
   /// The `work_mem` of the session that was set last.
   var workMemoryBytes: Int { functions?.settings?.workMemoryBytes ?? 0 }

@@ -64,17 +64,22 @@ final class SearchProbe {
   }
 
   private func run(_ fragment: ShardFragment) throws(EngineFailure) {
-    let statement = try connection.prepare(OptionalSQL.removed(from: fragment.sql) ?? fragment.sql)
-    defer { statement.release() }
-    let (width, used) = (fragment.parameterColumns, statement.parameterCount)
-    guard let values = try? RowCodec.decode(fragment.parameters), used <= width,
+    let given = try connection.prepare(OptionalSQL.removed(from: fragment.sql) ?? fragment.sql)
+    let width = fragment.parameterColumns
+    guard let values = try? RowCodec.decode(fragment.parameters), given.parameterCount <= width,
       values.count >= width * max(1, fragment.parameterRows)
     else { throw EngineFailure(error: SQLError(.protocolViolation, "the fragment's parameters are damaged")) }
     for row in 0..<max(1, fragment.parameterRows) {
-      do throws(EngineFailure) {
+      func bind(_ query: SQLiteStatement) throws(EngineFailure) {
         try connection.checked { () throws(SQLiteError) in
-          try statement.run(Array(values[(row * width)...].prefix(used)))
+          try query.bind(Array(values[(row * width)...].prefix(query.parameterCount)))
         }
+      }
+      do throws(EngineFailure) {
+        let statement = try connection.choosingPaths(of: given, bind)
+        defer { statement.release() }
+        try bind(statement)
+        try connection.checked { () throws(SQLiteError) in while try statement.step() {} }
       } catch {
         var failure = error
         failure.parameterRow = row

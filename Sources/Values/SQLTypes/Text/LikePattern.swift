@@ -111,7 +111,26 @@ package struct LikePattern: Sendable {
   }
 }
 
+// Ranges of text, for indexes.
 extension LikePattern {
+  /// The text with which every match begins.
+  package static func literalPrefix(of pattern: String) -> String {
+    var prefix = String.UnicodeScalarView()
+    var isEscaped = false
+    for scalar in pattern.unicodeScalars {
+      if !isEscaped {
+        if scalar == "%" || scalar == "_" { break }
+        if scalar == "\\" {
+          isEscaped = true
+          continue
+        }
+      }
+      isEscaped = false
+      prefix.append(scalar)
+    }
+    return String(prefix)
+  }
+
   /// The first text behind all that begin with the prefix; nil if there is none.
   package static func successor(of prefix: String) -> String? {
     var scalars = Array(prefix.unicodeScalars)

@@ -12,7 +12,7 @@ import Testing
     let cases: [(String, [String?])] = [
       ("t using gin (a)", []), ("t (plain)", []), ("t (word text_pattern_ops)", []), (#"t (word collate "C")"#, []),
       ("t using gin (a) where plain = ''", ["The index is partial."]),
-      ("pairs using gin (a)", ["The table's primary key has several columns."]),
+      ("pairs using gin (a)", []),
       ("t using gist (r)", ["Queries use only GIN indexes on jsonb or arrays, and indexes for text search."]),
       ("t (word)", [order]), (#"t (plain collate "sv-x-icu")"#, [order]),
     ]

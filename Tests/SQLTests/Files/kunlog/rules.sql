@@ -80,6 +80,7 @@ EXPLAIN (COSTS off) SELECT 1 FROM author a LEFT JOIN book b ON a.id = b.author W
 --> "              Keys: author from i0"
 --> "              ->  Remote Scan on book  (shard 2)"
 --> "                    Remote SQL: SELECT r1.\"author\" FROM \"t3\" AS r1 WHERE (r1.\"sold\" > pg_timestamp_to_date(?1))"
+--> "                    Plans Compared: 2"
 --> EXPLAIN
 -- push_conditions through groups and UNION; push_subqueries.
 EXPLAIN (COSTS off) SELECT * FROM (SELECT author, count(*) FROM book GROUP BY 1 UNION SELECT id, 0 FROM author) u WHERE author = 3;
@@ -222,7 +223,8 @@ EXPLAIN SELECT size FROM shelf s JOIN author a ON a.id = s.author WHERE town = '
 EXPLAIN SELECT id FROM book WHERE author = 3 AND sold = '2026-01-01';
 --> [QUERY PLAN text]
 --> Remote Query on shard 2  (tier 1: whole statement)  (cost=0.00..0.45 rows=5 width=4)
---> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t3\" AS r0 WHERE (likelihood((r0.\"author\" = ?1), 0.004) AND likelihood((r0.\"sold\" = ?2), 0.019230769230769232))"
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t3\" AS r0 WHERE likelihood((r0.\"author\" = ?1), 0.004) AND likelihood((r0.\"sold\" = ?2), 0.019230769230769232)"
+--> "  Plans Compared: 2"
 --> "  ->  Index Scan using book_author_idx on book  (cost=0.00..0.45 rows=5 width=4)"
 --> "        Index Cond: (author=?)"
 --> EXPLAIN
@@ -378,7 +380,7 @@ ANALYZE invoice, invoice_line;
 EXPLAIN (COSTS off) SELECT sum(price) FROM invoice_line l, invoice i WHERE l.tenant = i.tenant AND l.invoice = i.id AND i.tenant = 1 AND buyer = 7;
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT pg_sum_int(r0.\"price\") AS c1 FROM \"t10\" AS r1 CROSS JOIN \"t11\" AS r0 WHERE ((r0.\"tenant\" = r1.\"tenant\") AND (r0.\"invoice\" = r1.\"id\") AND (r1.\"tenant\" = ?1) AND (r1.\"buyer\" = ?2))"
+--> "  Remote SQL: SELECT pg_sum_int(r0.\"price\") AS c1 FROM \"t10\" AS r1 CROSS JOIN \"t11\" AS r0 WHERE (r0.\"tenant\" = r1.\"tenant\") AND (r0.\"invoice\" = r1.\"id\") AND (r1.\"tenant\" = ?1) AND (r1.\"buyer\" = ?2) AND (r0.\"tenant\" = ?1)"
 --> "  ->  Nested Loop"
 --> "        ->  Index Only Scan using invoice_tenant_buyer_id_idx on invoice"
 --> "              Index Cond: (tenant=? AND buyer=?)"
@@ -392,7 +394,7 @@ EXPLAIN (COSTS off) SELECT (SELECT sum(price) FROM invoice_line l JOIN invoice i
   WHERE i.tenant = a.id AND buyer = a.id + 6) FROM author a WHERE a.id = 1;
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT (SELECT pg_sum_int(r1.\"price\") AS c1 FROM \"t10\" AS r2 CROSS JOIN \"t11\" AS r1 WHERE ((r1.\"tenant\" = r2.\"tenant\") AND (r1.\"invoice\" = r2.\"id\") AND (r2.\"tenant\" = r0.\"id\") AND (r2.\"buyer\" = pg_int4_add(r0.\"id\", ?1)))) AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?2)"
+--> "  Remote SQL: SELECT (SELECT pg_sum_int(r1.\"price\") AS c1 FROM \"t10\" AS r2 CROSS JOIN \"t11\" AS r1 WHERE (r1.\"tenant\" = r2.\"tenant\") AND (r1.\"invoice\" = r2.\"id\") AND (r2.\"tenant\" = r0.\"id\") AND (r2.\"buyer\" = pg_int4_add(r0.\"id\", ?1)) AND (r1.\"tenant\" = r0.\"id\")) AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?2)"
 --> "  ->  Index Scan using author_pkey on author"
 --> "        Index Cond: (id=?)"
 --> "  ->  Index Only Scan using invoice_tenant_buyer_id_idx on invoice"
@@ -408,7 +410,8 @@ SELECT (SELECT sum(price) FROM invoice_line l JOIN invoice i ON l.tenant = i.ten
 EXPLAIN (COSTS off) SELECT price FROM invoice_line l, invoice i WHERE l.tenant = i.tenant AND l.invoice = i.id AND i.tenant = 1 LIMIT 1;
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT r0.\"price\" AS c1 FROM \"t11\" AS r0, \"t10\" AS r1 WHERE ((r0.\"tenant\" = r1.\"tenant\") AND (r0.\"invoice\" = r1.\"id\") AND (r1.\"tenant\" = ?1)) LIMIT ?1"
+--> "  Remote SQL: SELECT r0.\"price\" AS c1 FROM \"t11\" AS r0 JOIN \"t10\" AS r1 WHERE (r0.\"tenant\" = r1.\"tenant\") AND (r0.\"invoice\" = r1.\"id\") AND (r1.\"tenant\" = ?1) AND (r0.\"tenant\" = ?1) LIMIT ?1"
+--> "  Plans Compared: 3"
 --> "  ->  Nested Loop"
 --> "        ->  Index Scan using invoice_line_pkey on invoice_line"
 --> "              Index Cond: (tenant=?)"

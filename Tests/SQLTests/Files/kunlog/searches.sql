@@ -14,21 +14,21 @@ INSERT INTO page (id, body, facts) VALUES (1, 'Cats sleep', '{"tags": [1]}'), (2
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE words @@ 'cat';
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16387_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16387_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_lexemes(?1) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(?1) OR /*-*/pg_ts_match(r0.\"words\", ?1))"
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE (pg_ts_match(r0.\"words\", ?1))"
 --> "  ->  Bitmap Heap Scan on page"
 --> "        ->  Bitmap Index Scan on by_words"
 --> EXPLAIN
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE body LIKE '%bark%';
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16388_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_pattern(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16388_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_pattern(?1) = '[[]]')) AND /*-*/pg_like(r0.\"body\", ?1)"
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE pg_like(r0.\"body\", ?1)"
 --> "  ->  Bitmap Heap Scan on page"
 --> "        ->  Bitmap Index Scan on by_trigrams"
 --> EXPLAIN
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE facts -> 'tags' @> '[1]';
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT p1 FROM \"k16389_1\" WHERE k = (SELECT e.value FROM json_each(pg_index_jsonb(?1)) AS e ORDER BY (SELECT count(*) FROM (SELECT 1 FROM \"k16389_1\" AS n WHERE n.k = e.value LIMIT 1000)) LIMIT 1) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_index_jsonb(?1) = '[]')) AND /*-*/pg_jsonb_contains(pg_jsonb_field(r0.\"facts\", ?2), ?1)"
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE pg_jsonb_contains(pg_jsonb_field(r0.\"facts\", ?2), ?1)"
 --> "  ->  Bitmap Heap Scan on page"
 --> "        ->  Bitmap Index Scan on by_tags"
 --> EXPLAIN
@@ -79,10 +79,10 @@ EXPLAIN (COSTS OFF) SELECT id FROM paper, to_tsquery('simple', 'b') AS q WHERE w
 --> "  Limit: 3"
 --> "  Partitions: 2 of 2 of paper"
 --> "  ->  Remote Scan on paper0  (shard 1)"
---> "        Remote SQL: SELECT r0.\"id\" AS c1, pg_ts_rank(r0.\"words\", pg_to_tsquery(?1, ?2), 0) AS c2 FROM \"t4\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16407_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(pg_to_tsquery(?1, ?2))) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16407_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16407_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16407_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t4\" WHERE pg_search_lexemes(pg_to_tsquery(?1, ?2)) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(pg_to_tsquery(?1, ?2)) OR /*-*/pg_ts_match(r0.\"words\", pg_to_tsquery(?1, ?2))) ORDER BY 2 NULLS LAST LIMIT ?3"
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, pg_ts_rank(r0.\"words\", pg_to_tsquery(?1, ?2), 0) AS c2 FROM \"t4\" AS r0 WHERE (pg_ts_match(r0.\"words\", pg_to_tsquery(?1, ?2))) ORDER BY 2 NULLS LAST LIMIT ?3"
 --> "        ->  Sort"
 --> "              ->  Bitmap Heap Scan on paper0"
 --> "                    ->  Bitmap Index Scan on paper0_words_idx"
 --> "  ->  Remote Scan on paper1  (shard 2)"
---> "        Remote SQL: SELECT r0.\"id\" AS c1, pg_ts_rank(r0.\"words\", pg_to_tsquery(?1, ?2), 0) AS c2 FROM \"t5\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16408_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(pg_to_tsquery(?1, ?2))) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16408_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16408_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16408_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t5\" WHERE pg_search_lexemes(pg_to_tsquery(?1, ?2)) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(pg_to_tsquery(?1, ?2)) OR /*-*/pg_ts_match(r0.\"words\", pg_to_tsquery(?1, ?2))) ORDER BY 2 NULLS LAST LIMIT ?3"
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, pg_ts_rank(r0.\"words\", pg_to_tsquery(?1, ?2), 0) AS c2 FROM \"t5\" AS r0 WHERE (pg_ts_match(r0.\"words\", pg_to_tsquery(?1, ?2))) ORDER BY 2 NULLS LAST LIMIT ?3"
 --> EXPLAIN

@@ -1,0 +1,216 @@
+import SQLTypes
+
+/// Finds the `KeyCondition`s that a condition has for one table, whatever its spelling.
+struct ConditionAnalysis {
+  static let mirrored = ["=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="]
+  /// A longer OR is not analysed.
+  static let maximumBranches = 16
+  /// No time zone moves its clocks by more than this.
+  private static let clockChangeMicroseconds = 25 * 3600 * 1_000_000
+
+  let relation: Int
+  let rangeTable: RangeTable
+
+  func conditions(of conjuncts: [TypedExpression]) -> [KeyCondition] {
+    conjuncts.enumerated().flatMap { place, conjunct -> [KeyCondition] in
+      guard conjunct.freeRelations(rangeTable).contains(relation), !conjunct.isVolatile(rangeTable) else { return [] }
+      return conditions(of: conjunct).map {
+        var condition = $0
+        (condition.source, condition.needs) = (place, $0.sql.freeRelations(rangeTable).subtracting([relation]))
+        return condition
+      }
+    }
+  }
+
+  private func conditions(of condition: TypedExpression) -> [KeyCondition] {
+    switch condition {
+    case .call(let call):
+      return Self.mirrored[call.signature.name] == nil ? match(call) : [0, 1].flatMap { comparison(call, keyAt: $0) }
+    case .inList(let key, let items, isNegated: false):
+      guard items.allSatisfy({ isValue($0) && isComparable(key, $0) }) else { return [] }
+      return own(key, .list, items, condition)
+    case .quantified(let signature, isAll: false, let key, let array)
+    where signature.isNativeEquality && isValue(array):
+      guard case .array(let items, _) = array.unwrapped, items.allSatisfy({ !$0.type.isArray }) else {
+        return own(key, .list, [], condition)
+      }
+      return own(key, .list, items, condition)
+    case .distinct(let left, let right, isNegated: true, let equality) where equality.isNativeEquality:
+      // The value may be NULL, so nothing is concluded from it.
+      return [(left, right), (right, left)].filter { isValue($1) && isComparable($0, $1) }.flatMap {
+        own($0.0, .null, [], condition)
+      }
+    case .isNull(let key, let isNegated) where key.type.composite == nil && key.type.sqliteKeyFunction == nil:
+      return own(key, isNegated ? .notNull : .null, [], condition)
+    case .column(_, _, .bool): return truth(of: condition, is: true)
+    case .not(let value), .booleanTest(let value, .isFalse): return truth(of: value, is: false)
+    case .booleanTest(let value, .isTrue): return implied(by: value)
+    case .caseWhen(let branches, nil, _) where branches.count == 1: return implied(by: branches[0].condition)
+    case .or: return alternatives(condition)
+    case .subquery(let subquery): return membership(subquery)
+    default: return []
+    }
+  }
+
+  private func isKey(_ value: TypedExpression) -> Bool {
+    if case .column(let id, _, let type) = value { return id == relation && !type.holdsNames }
+    return value.relations == [relation] && value.isPushable
+  }
+
+  private func isValue(_ value: TypedExpression) -> Bool { !value.freeRelations(rangeTable).contains(relation) }
+
+  private func isConstant(_ value: TypedExpression) -> Bool { value.freeRelations(rangeTable).isEmpty }
+
+  /// Whether the value leaves the choice of the collation to the key.
+  private func isComparable(_ key: TypedExpression, _ value: TypedExpression) -> Bool {
+    value.type.sqliteCollation == key.type.sqliteCollation || value.relations.isEmpty && !value.type.isFolded
+  }
+
+  private func own(
+    _ key: TypedExpression, _ kind: KeyCondition.Kind, _ values: [TypedExpression], _ sql: TypedExpression
+  ) -> [KeyCondition] {
+    guard isKey(key) else { return [] }
+    let collation =
+      switch kind {
+      case .lower, .upper: key.type.sqliteOrderCollation
+      case .notNull: key.type.sqliteCollation
+      default: key.type.equalityCollation
+      }
+    return [KeyCondition(key: key.unwrapped, collation: collation, kind: kind, values: values, sql: sql)]
+  }
+
+  private func implied(by condition: TypedExpression, if tests: [TypedExpression] = []) -> [KeyCondition] {
+    condition.conjuncts.flatMap(conditions).filter { $0.semiJoin == nil }.map { $0.implied(if: tests) }
+  }
+
+  private func truth(of column: TypedExpression, is truth: Bool) -> [KeyCondition] {
+    guard case .column = column else { return [] }
+    let sql = TypedExpression.inline(truth ? "($1 = 1)" : "($1 = 0)", [column])
+    return own(column, .equal, [.constant(.boolean(truth), .bool)], sql).map { $0.implied() }
+  }
+
+  // MARK: Comparisons
+
+  private func comparison(_ call: TypedExpression.Call, keyAt side: Int) -> [KeyCondition] {
+    guard call.signature.kind == .infixOperator, call.arguments.count == 2, isKey(call.arguments[side]),
+      let name = side == 0 ? call.signature.name : Self.mirrored[call.signature.name]
+    else { return [] }
+    let (key, value) = (call.arguments[side], call.arguments[1 - side])
+    // An optional filter: `name = coalesce($1, name)`.
+    if case .coalesce(let items, _) = value.unwrapped, items.count == 2, items[1].unwrapped == key.unwrapped,
+      isConstant(items[0])
+    {
+      var given = call
+      given.arguments[1 - side] = items[0]
+      return comparison(given, keyAt: side).map { $0.implied(if: [.isNull(items[0], isNegated: true)]) }
+    }
+    guard isValue(value) else { return [] }
+    if value.type.oid == SQLType.timestamptz.oid, key.type.oid != value.type.oid { return localTime(key, name, value) }
+    let hasKeyFunction = key.type.sqliteKeyFunction != nil && key.type.oid == value.type.oid
+    guard call.signature.isNativeComparison || hasKeyFunction, isComparable(key, value),
+      name == "=" || !call.signature.hasLanguage
+    else { return [] }
+    let kind: KeyCondition.Kind =
+      name == "=" ? .equal : name.hasPrefix(">") ? .lower(isStrict: name == ">") : .upper(isStrict: name == "<")
+    return own(key, kind, [value], .call(call))
+  }
+
+  /// A date or a timestamp that is compared with a `timestamptz` lies near the local time of that.
+  private func localTime(_ key: TypedExpression, _ name: String, _ moment: TypedExpression) -> [KeyCondition] {
+    guard key.type.oid == SQLType.date.oid || key.type.oid == SQLType.timestamp.oid else { return [] }
+    let (local, margin) =
+      key.type.oid == SQLType.date.oid
+      ? ("pg_timestamptz_to_date($2)", 1) : ("pg_timestamptz_to_timestamp($2)", Self.clockChangeMicroseconds)
+    let lower = own(key, .lower(isStrict: false), [], .inline("($1 >= \(local) - \(margin))", [key, moment]))
+    let upper = own(key, .upper(isStrict: false), [], .inline("($1 <= \(local) + \(margin))", [key, moment]))
+    return ((name.hasPrefix("<") ? [] : lower) + (name.hasPrefix(">") ? [] : upper)).map { $0.implied() }
+  }
+
+  /// Patterns with a literal beginning, and addresses within a network.
+  private func match(_ call: TypedExpression.Call) -> [KeyCondition] {
+    guard call.arguments.count == 2, !call.isRoutine else { return [] }
+    let side = call.signature.name.hasPrefix(">>") ? 1 : 0
+    let (key, value) = (call.arguments[side], call.arguments[1 - side])
+    guard isKey(key), isConstant(value) else { return [] }
+    if call.signature.argumentTypes == [.inet, .inet], ["<<", "<<=", ">>", ">>="].contains(call.signature.name) {
+      let range = "($1 >= pg_bound_network($2, 0) AND $1 <= pg_bound_network($2, 1))"
+      return own(key, .narrow, [], .inline(range, [key, value])).map {
+        $0.implied(if: [.isNull(value, isNegated: true)])
+      }
+    }
+    let prefix: String
+    switch call.signature.implementation {
+    case .sqlite("pg_like"): prefix = "pg_bound_like($2)"
+    case .sqlite("pg_starts_with"): prefix = "$2"
+    case _ where call.signature.isRegularExpressionMatch: prefix = "pg_bound_regex($2)"
+    default: return []
+    }
+    // Tablets order other texts by more than their code points.
+    guard [SQLType.text.oid, SQLType.varchar.oid].contains(key.unwrapped.type.oid), !key.type.isFolded,
+      !key.unwrapped.type.isFolded
+    else { return [] }
+    let range = TypedExpression.inline("($1 >= \(prefix) AND $1 < pg_bound_behind(\(prefix)))", [key, value])
+    let test = TypedExpression.inline("(\(prefix) <> '')", [value, value])
+    return own(key, .narrow, [], range).map { $0.implied(if: [test]) }
+  }
+
+  // MARK: OR
+
+  private func alternatives(_ condition: TypedExpression) -> [KeyCondition] {
+    let all = condition.disjuncts
+    let (constants, branches) = (all.filter(isConstant), all.filter { !isConstant($0) })
+    // An optional filter: `$1 IS NULL OR name = $1`.
+    if !constants.isEmpty {
+      let test = TypedExpression.booleanTest(.or(constants), .isNotTrue)
+      return implied(by: branches.count == 1 ? branches[0] : .or(branches), if: [test])
+    }
+    if let list = list(branches, condition) { return [list] }
+    return RowBound(condition, self).map { [$0.condition] } ?? []
+  }
+
+  /// `a = 1 OR a = 2`, which SQLite takes for a list.
+  private func list(_ branches: [TypedExpression], _ condition: TypedExpression) -> KeyCondition? {
+    let equalities = branches.compactMap(plainComparison).filter { $0.kind == .equal }
+    guard equalities.count == branches.count, var list = equalities.first,
+      equalities.allSatisfy({ $0.key == list.key && $0.collation == list.collation })
+    else { return nil }
+    (list.kind, list.values) = (.list, equalities.flatMap(\.values))
+    let marks = list.values.indices.map { "$\($0 + 2)" }.joined(separator: ", ")
+    list.sql = .inline("($1 IN (\(marks)))", [list.key] + list.values)
+    return list.implied()
+  }
+
+  /// The condition itself, if it compares a column with one value, by the column's own collation.
+  func plainComparison(_ condition: TypedExpression) -> KeyCondition? {
+    guard case .call = condition, let found = conditions(of: condition).first, !found.isImplied,
+      case .column(_, _, let type) = found.key, found.collation == type.sqliteCollation, type.sqliteKeyFunction == nil
+    else { return nil }
+    return found
+  }
+
+  // MARK: Subqueries
+
+  private func membership(_ subquery: TypedSubquery) -> [KeyCondition] {
+    if let join = SemiJoin(subquery, of: relation, rangeTable) {
+      return join.pairs.flatMap { own($0.key, .list, [], join.asMembership) }.map {
+        var condition = $0
+        (condition.semiJoin, condition.isImplied) = (join, subquery.kind == .exists)
+        return condition
+      }
+    }
+    guard case .compare(let keys, let operators, isAll: false) = subquery.kind,
+      operators.allSatisfy(\.isNativeEquality),
+      !QueryWalker.outerRelations(of: subquery.query, rangeTable).contains(relation)
+    else { return [] }
+    return keys.flatMap { own($0, .list, [], .subquery(subquery)) }
+  }
+}
+
+extension FunctionSignature {
+  /// Whether it is `~` for texts.
+  var isRegularExpressionMatch: Bool {
+    name == "~" && argumentTypes == [.text, .text]
+      && [.sqlite("pg_regex"), .inline("pg_regex($1, '\(RegularExpression.postgresPrefix)' || $2)")].contains(
+        implementation)
+  }
+}

@@ -1,0 +1,140 @@
+import Metadata
+import SQLTypes
+import TabletSQL
+
+/// A table of the range table, with its B-trees as typed expressions over that entry.
+final class IndexedTable {
+  struct Index {
+    struct Key {
+      var value: TypedExpression
+      var collation: String?
+      var isDescending: Bool
+    }
+
+    var name: IndexName
+    /// Its own parts, and then those of the row key, which every index has.
+    var keys: [Key]
+    /// The number of first keys that identify a row; nil unless it is unique.
+    var uniqueCount: Int?
+    /// Those of a partial index.
+    var conjuncts: [TypedExpression] = []
+  }
+
+  let relation: Int
+  let estimates: TableEstimates
+  let indexes: [Index]
+  /// How a scan of the whole table is named.
+  let rowKey: IndexName
+  /// The columns that identify a row, in the table's order; nil if its partitions differ in them.
+  let rowColumns: [String]?
+  /// Whether `indexes` has all that SQLite could search, and its shards know them by name.
+  let isPlannable: Bool
+  let tabletCount: Int
+
+  init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner) {
+    let image = planner.image
+    let (all, leaves) = (image.indexes(of: table.id), image.leaves(of: table.id))
+    (relation, estimates) = (id, TableEstimates(table, id, image))
+    rowKey = estimates.rowKey == nil ? .rowNumber : .rowKey
+    tabletCount = max(1, leaves.reduce(0) { $0 + image.tablets(of: $1.id).count })
+    rowColumns = TableIndexes.rowColumns(of: table, image)
+    let row = table.columns.indices.map { TypedExpression.column(relation: id, index: $0, table.columns[$0].type) }
+    lazy var stored = TableExpressions(table, planner)
+    // An expression that an older version has stored may mean something else than the same text does today.
+    func typed(_ expression: IndexExpression, isKey: Bool) -> TypedExpression? {
+      guard !expression.isComputed,
+        let found = try? isKey ? stored.key(expression.expression) : stored.analyze(expression.expression)
+      else { return nil }
+      let value = found.substituting(stored.relation, row)
+      let text = SQLWriter(definitionOver: rangeTable, id).definitionText(value, of: id, isKey: isKey)
+      return text?.plain == expression.storageExpression ? value : nil
+    }
+    func key(_ part: IndexDefinition.Part, isDescending: Bool) -> Index.Key? {
+      let value = if let expression = part.expression { typed(expression, isKey: true) } else { row[part.column - 1] }
+      return value.map {
+        Index.Key(value: $0.unwrapped, collation: $0.type.sqliteCollation, isDescending: isDescending)
+      }
+    }
+    let suffix = (estimates.rowKey?.parts ?? []).compactMap { key($0, isDescending: false) }
+    let ordered = all.filter(\.options.isOrdered)
+    indexes = ordered.compactMap { index in
+      if index.isRowKey { return Index(name: .rowKey, keys: suffix, uniqueCount: suffix.count) }
+      let own = index.parts.compactMap { key($0, isDescending: $0.isDescending) }
+      guard own.count == index.parts.count, let ids = TableIndexes.counterparts(of: index, table, image) else {
+        return nil
+      }
+      var found = Index(
+        name: .secondary(ids), keys: own + suffix.filter { key in !own.contains { $0.value == key.value } },
+        uniqueCount: index.isAlwaysUnique ? own.count : nil)
+      guard let condition = index.options.condition else { return found }
+      found.conjuncts = typed(condition, isKey: false)?.conjuncts ?? []
+      return found.conjuncts.isEmpty ? nil : found
+    }
+    // A partition may have indexes of its own.
+    isPlannable =
+      indexes.count == ordered.count && image.shards(of: table.id, have: \.searchesOnce)
+      && leaves.allSatisfy { $0.id == table.id || image.indexes(of: $0.id).count == all.count }
+  }
+}
+
+extension KeyCondition {
+  /// The same in the form that an index with this key needs; nil if it concerns another value.
+  func rewritten(for indexed: IndexedTable.Index.Key) -> KeyCondition? {
+    guard collation == indexed.collation, let tests = indexed.value.tests(toEqual: key) else { return nil }
+    guard !tests.isEmpty else { return self }
+    var condition = implied(if: tests)
+    (condition.key, condition.sql) = (indexed.value, sql.replacing([key: indexed.value]))
+    return condition
+  }
+}
+
+extension IndexedTable.Index {
+  /// The conditions on parameters under which it has all rows that meet the query's conditions; nil if that is never known.
+  func tests(toCover conjuncts: [TypedExpression], _ conditions: [KeyCondition], _ analysis: ConditionAnalysis)
+    -> [TypedExpression]?
+  {
+    var all: [TypedExpression] = []
+    for wanted in self.conjuncts {
+      let proofs = (wanted.disjuncts + [wanted]).flatMap { goal in
+        conjuncts.compactMap(goal.tests(toEqual:))
+          + conditions.compactMap { $0.tests(toImply: goal, analysis) }
+      }
+      guard let proof = proofs.min(by: { $0.count < $1.count }) else { return nil }
+      all += proof
+    }
+    return all
+  }
+}
+
+extension KeyCondition {
+  /// The conditions on parameters under which it implies a partial index's condition; nil if that is never known.
+  fileprivate func tests(toImply goal: TypedExpression, _ analysis: ConditionAnalysis) -> [TypedExpression]? {
+    let wanted = analysis.conditions(of: [goal]).first { $0.key.tests(toEqual: key)?.isEmpty == true }
+    if case .isNull(_, isNegated: true) = goal, wanted != nil, kind != .null { return tests }
+    guard needs.isEmpty, !values.isEmpty else { return nil }
+    if kind == .equal || kind == .list, key.type.isEqualOnlyToItself, !key.type.isPadded, collation == nil,
+      values.count <= ConditionAnalysis.maximumBranches
+    {
+      // The index's condition must hold for each value of the key.
+      let forValues = values.map { value in goal.replacingKey(key, by: value) }
+      if forValues.allSatisfy({ !$0.relations.contains(analysis.relation) }) { return tests + forValues }
+    }
+    guard let wanted, !wanted.isImplied, wanted.collation == collation, key.type.sqliteKeyFunction == nil else {
+      return nil
+    }
+    let sign: String
+    switch (kind, wanted.kind) {
+    case (.lower(let isStrict), .lower(let needsStrict)): sign = needsStrict && !isStrict ? ">" : ">="
+    case (.upper(let isStrict), .upper(let needsStrict)): sign = needsStrict && !isStrict ? "<" : "<="
+    default: return nil
+    }
+    return tests + [.inline("($1\(collation.map { " COLLATE \($0)" } ?? "") \(sign) $2)", values + wanted.values)]
+  }
+}
+
+extension TypedExpression {
+  fileprivate func replacingKey(_ key: TypedExpression, by value: TypedExpression) -> TypedExpression {
+    self == unwrapped && key.tests(toEqual: self)?.isEmpty == true
+      ? value : mapChildren { $0.replacingKey(key, by: value) }
+  }
+}

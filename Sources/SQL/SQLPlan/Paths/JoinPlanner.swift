@@ -1,0 +1,257 @@
+import SQLTypes
+
+/// Finds the plans for one SELECT: each begins with an access path of one table, and reaches the others by their indexes.
+/// Estimates only order the plans, and rule out those that cannot win. Probes on the shard decide among the rest.
+final class JoinPlanner {
+  static let maximumTables = 12
+  private static let maximumPlans = 5
+  /// The cost of one search in an index.
+  private static let searchCost = 6.0
+  /// A scan may beat an index whose range has this share of the rows.
+  private static let wideShare = 0.05
+  /// A join that is expected to cost less is not worth probes.
+  private static let cheapCost = 2000.0
+  /// Probes that cost as much as their plans stop here, or at a quarter of a scan if that is more.
+  private static let leastProbeLimit = 20_000.0
+  /// IN becomes EXISTS only if a value has at most this many rows, all of which EXISTS may read for each outer row.
+  private static let greatestFanOut = 100.0
+
+  private let planner: PathPlanner
+  private let writer: SQLWriter
+  private let join: FlatJoin
+  private let tables: [TablePaths]
+  private let isOrdered: Bool
+  private let own: Set<Int>
+  /// Probes cannot name the rows of an outer query.
+  private let mayProbe: Bool
+  var goal: SearchGoal
+  /// The best lookup of each table with its `keptShare`, by those of its partners that are read later.
+  private var lookups: [Int: [Set<Int>: (path: AccessPath, share: Double)?]] = [:]
+
+  init(
+    _ planner: PathPlanner, _ writer: SQLWriter, _ join: FlatJoin, _ tables: [TablePaths], isOrdered: Bool,
+    goal: SearchGoal
+  ) {
+    (self.planner, self.writer, self.join, self.tables) = (planner, writer, join, tables)
+    (self.isOrdered, self.goal) = (isOrdered, goal)
+    let own = Set(join.inner + join.padded.map(\.relation))
+    self.own = own
+    mayProbe =
+      writer.offersChoices && join.conjuncts.allSatisfy { $0.freeRelations(writer.rangeTable).isSubset(of: own) }
+  }
+
+  private var isForced: Bool { planner.forcedPath > 0 }
+
+  /// The paths with which a plan may begin, except scans that give no order.
+  func starts() -> [AccessPath] {
+    (isOrdered ? [tables[0]] : tables).flatMap { table -> [AccessPath] in
+      var all = table.paths(before: own, order: goal.order).filter { !$0.isScan || goal.wantedRows != nil }
+      all += table.collectingPaths(before: own) { writer.hasKeyTable(for: $0, of: table.table.relation) }
+      all = all.filter {
+        ($0.tests.isEmpty || writer.offersChoices) && ($0.semiJoin == nil || mayProbe || isMembership($0))
+      }
+      guard !isForced else { return all }
+      return all.indices.filter { place in
+        !all.indices.contains {
+          $0 != place && all[$0].dominates(all[place]) && ($0 < place || !all[place].dominates(all[$0]))
+        }
+      }.map { all[$0] }
+    }
+  }
+
+  /// Whether the query itself says IN.
+  private func isMembership(_ path: AccessPath) -> Bool { path.semiJoin?.asExistence != nil }
+
+  func search() -> Search? {
+    let starts = starts()
+    guard !starts.isEmpty || isForced else { return nil }
+    var plans = starts.compactMap(plan).sorted { expectedCost($0) < expectedCost($1) }
+    let scans = (isOrdered ? [tables[0]] : tables).lazy.compactMap { self.plan(from: AccessPath($0.table)) }
+    guard !isForced else {
+      let all = plans + scans
+      return all.isEmpty ? nil : Search(join: join, plans: [all[(planner.forcedPath - 1) % all.count]])
+    }
+    // SQLite may join the best start to a table without an index, by one that it builds.
+    guard plans.count == starts.count else { return nil }
+    let certain = plans.filter(\.tests.isEmpty)
+    let isUnclear = tables.contains(where: \.hasUnknownComparison)
+    if let best = certain.first, best.paths[0].isUnique, tables.count == 1 || best.cost < Self.cheapCost {
+      return Search(join: join, plans: [best])
+    }
+    guard mayProbe else { return isUnclear ? nil : withoutProbes(plans) }
+    plans = plans.indices.filter { $0 < Self.maximumPlans || plans[$0].paths[0].order != nil }.map { plans[$0] }
+    let hasWideRanges = (certain.isEmpty ? plans : certain).allSatisfy { isWide($0.paths[0]) }
+    var last: Search.Plan?
+    if isUnclear {
+      last = Search.Plan(paths: [], probe: .fixed(cost: probeLimit), cost: 0)
+    } else if tables.count > 1 || plans.contains(where: { $0.paths[0].semiJoin != nil }) {
+      // These probes do the work of their plans, so a large query must not run them to their ends.
+      last = (certain + (hasWideRanges || certain.isEmpty ? Array(scans) : [])).min { $0.cost < $1.cost }
+      last?.probe = .fixed(cost: probeLimit)
+      if plans.count == 1, plans[0].tests.isEmpty, last?.cost == plans[0].cost { last = nil }
+    }
+    if tables.count == 1, hasWideRanges,
+      !certain.contains(where: { $0.paths[0].isScan && $0.paths[0].index == .rowKey })
+    {
+      plans += scans
+    }
+    if plans.count > 1 || last != nil {
+      for place in plans.indices where !(tables.count == 1 && plans[place].paths[0].isUnique) {
+        plans[place].probe = probe(plans[place])
+      }
+    }
+    var search = Search(join: join, plans: plans + [last].compactMap(\.self))
+    // OFFSET may change the plan, but must not change the order of ties.
+    if search.plans.count > 1, goal.wantedRows != nil, goal.takesSortKeys {
+      search.tieBreakers = plans.lazy.compactMap(\.paths[0].order).first?.rest ?? []
+    }
+    return search
+  }
+
+  /// The first plan whose tests pass is taken. Nothing would stop an index that only gives the order from reading all rows.
+  private func withoutProbes(_ plans: [Search.Plan]) -> Search? {
+    let ranged = plans.filter { !$0.paths[0].isScan }.sorted { $0.cost < $1.cost }
+    let count = ranged.firstIndex(where: \.tests.isEmpty).map { $0 + 1 } ?? ranged.count
+    return count == 0 ? nil : Search(join: join, plans: Array(ranged.prefix(count)))
+  }
+
+  private func isWide(_ path: AccessPath) -> Bool {
+    path.semiJoin != nil
+      || path.rowKeys == nil && (path.rowCost > 1 || tables.count > 1)
+        && path.rows >= Self.wideShare * path.table.estimates.rows
+  }
+
+  private var probeLimit: Double {
+    max(Self.leastProbeLimit, (tables.map { $0.table.estimates.rows / Double($0.table.tabletCount) }.max() ?? 0) / 4)
+  }
+
+  // MARK: Plans
+
+  private func stopsEarly(_ path: AccessPath) -> Bool {
+    goal.wantedRows != nil && !path.isBlocking && (goal.order.isEmpty || path.order != nil)
+  }
+
+  /// With the wanted rows spread evenly.
+  private func expectedCost(_ plan: Search.Plan) -> Double {
+    guard stopsEarly(plan.paths[0]) else { return plan.cost }
+    var wanted = 100.0
+    if case .constant(.integer(let count), _)? = goal.wantedRows { wanted = Double(count) }
+    let found = plan.paths.map(keptShare).reduce(plan.paths[0].rows, *)
+    return plan.cost * min(1, wanted / max(1, found))
+  }
+
+  /// The share of a path's rows that meet the other conditions on their table.
+  private func keptShare(_ path: AccessPath) -> Double {
+    let rest = join.conjuncts.indices.filter { !path.sources.contains($0) }.map { join.conjuncts[$0] }
+    return path.table.estimates.share(rest.filter { $0.relations == [path.relation] })
+  }
+
+  private func rowCost(_ path: AccessPath) -> Double {
+    path.rowCost + (goal.order.isEmpty || path.order != nil ? 0 : AccessPath.sortCost)
+  }
+
+  /// Adds the table that leaves the fewest rows until all are joined; nil if no index leads to one.
+  private func plan(from start: AccessPath) -> Search.Plan? {
+    var (paths, rows, cost) = ([start], max(1, start.rows * keptShare(start)), start.rows * rowCost(start))
+    if let semiJoin = start.semiJoin, let source = innerPath(of: semiJoin) { cost += source.rows * source.rowCost }
+    while paths.count < tables.count {
+      let unknown = own.subtracting(paths.map(\.relation))
+      let open = tables.filter { unknown.contains($0.table.relation) }.prefix(isOrdered ? 1 : tables.count)
+      guard
+        let (next, share) = open.compactMap({ lookup(of: $0, before: unknown) }).min(by: {
+          $0.path.rows * $0.share < $1.path.rows * $1.share
+        })
+      else { return nil }
+      cost += rows * (Self.searchCost + next.rows * next.rowCost)
+      rows = max(1, rows * next.rows * share)
+      paths.append(next)
+    }
+    let isScanned = paths.count == 1 && start.isScan && !stopsEarly(start)
+    return Search.Plan(paths: paths, replaced: isScanned ? [:] : existences(beside: start), cost: cost)
+  }
+
+  private func lookup(of table: TablePaths, before unknown: Set<Int>) -> (path: AccessPath, share: Double)? {
+    let (id, later) = (table.table.relation, table.partners.intersection(unknown))
+    if let known = lookups[id]?[later] { return known }
+    let found = Self.lookup(among: table.paths(before: later), after: own).map { ($0, keptShare($0)) }
+    lookups[id, default: [:]][later] = .some(found)
+    return found
+  }
+
+  /// The best path that searches by a value of another table.
+  ///
+  /// - Parameter joined: one of these must give the value; nil: any relation.
+  static func lookup(among paths: [AccessPath], after joined: Set<Int>? = nil) -> AccessPath? {
+    paths.filter { $0.tests.isEmpty && $0.semiJoin == nil && $0.joinCondition(among: joined) != nil }
+      .min { ($0.rows, $0.rowCost) < ($1.rows, $1.rowCost) }
+  }
+
+  /// An IN by which the plan does not search becomes EXISTS, if an index answers that for one row.
+  private func existences(beside start: AccessPath) -> [TypedExpression: TypedExpression] {
+    var replaced: [TypedExpression: TypedExpression] = [:]
+    for condition in tables.flatMap(\.conditions) where !start.sources.contains(condition.source) {
+      guard let semiJoin = condition.semiJoin, let existence = semiJoin.asExistence,
+        let inner = planner.paths(
+          of: semiJoin.relation, where: semiJoin.conjuncts + semiJoin.pairs.map(\.condition), writer),
+        let lookup = Self.lookup(among: inner.paths(before: [])), lookup.rows <= Self.greatestFanOut
+      else { continue }
+      replaced[join.conjuncts[condition.source]] = existence
+    }
+    return replaced
+  }
+
+  /// The path by which the subquery runs once.
+  private func innerPath(of semiJoin: SemiJoin) -> AccessPath? {
+    guard let inner = planner.paths(of: semiJoin.relation, where: semiJoin.conjuncts, writer) else { return nil }
+    let ranges = inner.paths(before: []).filter { $0.tests.isEmpty && $0.semiJoin == nil }
+    return ranges.min { $0.rows * $0.rowCost < $1.rows * $1.rowCost } ?? AccessPath(inner.table)
+  }
+
+  // MARK: Probes
+
+  private func probe(_ plan: Search.Plan) -> Search.Probe {
+    var (paths, start) = (plan.paths, plan.paths[0])
+    let costPerRow = plan.cost / max(1, start.rows)
+    if start.rowKeys != nil { return .keys(start, rowCost: costPerRow) }
+    var conjuncts = join.conjuncts.indices.filter { place in
+      !paths.contains { $0.conditions.contains { $0.source == place && (!$0.isImplied || $0.semiJoin != nil) } }
+    }.map { plan.replaced[join.conjuncts[$0]] ?? join.conjuncts[$0] }
+    // The subquery's table is the outermost loop.
+    if let semiJoin = start.semiJoin, let source = innerPath(of: semiJoin) {
+      let share = source.table.estimates.share(semiJoin.conjuncts)
+      if source.isScan { return .scan(source.table, rowCost: 1 + share * Self.searchCost) }
+      for (place, condition) in start.conditions.enumerated() where condition.semiJoin != nil {
+        guard let pair = semiJoin.pairs.first(where: { $0.key.unwrapped == condition.key }) else { continue }
+        start.conditions[place] = KeyCondition(
+          key: condition.key, kind: .equal, values: [pair.column], sql: pair.condition, needs: [semiJoin.relation])
+      }
+      (paths, conjuncts) = ([source, start] + paths.dropFirst(), semiJoin.conjuncts + conjuncts)
+    } else if start.isScan, !stopsEarly(start) {
+      return .scan(start.table, rowCost: costPerRow)
+    }
+    var (loops, known) = ([Search.Loop](), Set<Int>())
+    conjuncts.removeAll { $0.isVolatile(writer.rangeTable) }
+    for path in paths {
+      known.insert(path.relation)
+      let ready = conjuncts.filter { $0.freeRelations(writer.rangeTable).isSubset(of: known) }
+      conjuncts.removeAll(where: ready.contains)
+      loops.append(Search.Loop(path: path, filter: ready, rowCost: loops.isEmpty ? rowCost(path) : Self.searchCost))
+    }
+    guard stopsEarly(plan.paths[0]), var wanted = goal.wantedRows else {
+      return .loops(loops, order: nil, wantedRows: nil)
+    }
+    if let rows = start.order?.groupRows, rows >= 2 {
+      wanted = .inline("(min($1, 1 << 60) + \(Int(rows)))", [wanted], .int8)
+    }
+    return .loops(loops, order: start.order?.first, wantedRows: wanted)
+  }
+}
+
+extension AccessPath {
+  /// The first equality with a value of another table.
+  ///
+  /// - Parameter joined: one of these must give the value; nil: any relation.
+  func joinCondition(among joined: Set<Int>? = nil) -> KeyCondition? {
+    conditions.first { $0.kind == .equal && !$0.needs.isEmpty && joined?.isDisjoint(with: $0.needs) != true }
+  }
+}

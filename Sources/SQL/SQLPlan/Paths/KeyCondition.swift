@@ -1,0 +1,90 @@
+import SQLTypes
+
+/// What a condition says about one value of a table's rows, in a form by which SQLite searches an index on that value.
+struct KeyCondition {
+  enum Kind: Equatable {
+    case equal, list, null, notNull
+    case lower(isStrict: Bool)
+    case upper(isStrict: Bool)
+    /// Both bounds of a range that is likely narrow, such as the texts with a prefix.
+    case narrow
+
+    /// Whether the index's next key can be searched too.
+    var isPoint: Bool { self == .equal || self == .list || self == .null }
+  }
+
+  /// A column or an expression, without casts that keep its stored form.
+  var key: TypedExpression
+  /// The collation by which it is compared.
+  var collation: String?
+  var kind: Kind
+  /// What the key is compared with; empty if that is unknown.
+  var values: [TypedExpression] = []
+  var sql: TypedExpression
+  /// Whether the query lacks `sql`, which only follows from its condition.
+  var isImplied = false
+  /// It follows only if these conditions on the parameters are true.
+  var tests: [TypedExpression] = []
+  /// The other relations that `sql` names.
+  var needs: Set<Int> = []
+  /// The place of its condition among those of the query.
+  var source = 0
+  var semiJoin: SemiJoin?
+
+  /// Whether a path may be unable to use it, or be better off without it.
+  var isOptional: Bool { !tests.isEmpty || semiJoin != nil }
+
+  /// The same as a consequence of a larger condition.
+  func implied(if tests: [TypedExpression] = []) -> KeyCondition {
+    var condition = self
+    (condition.isImplied, condition.tests) = (true, tests + self.tests)
+    return condition
+  }
+}
+
+extension TypedExpression {
+  /// SQLite's SQL, with $1, $2 … for the arguments.
+  static func inline(_ sql: String, _ arguments: [TypedExpression], _ type: SQLType = .bool) -> TypedExpression {
+    let signature = FunctionSignature(
+      kind: .function, name: "inline", argumentTypes: arguments.map(\.type), resultType: type, isStrict: false,
+      implementation: .inline(sql))
+    return .call(Call(signature: signature, arguments: arguments, type: type))
+  }
+
+  /// `self IN (rows)`, for values that SQLite compares as they are stored.
+  func isAmong(_ rows: Query) -> TypedExpression {
+    let equality = FunctionSignature(
+      kind: .infixOperator, name: "=", argumentTypes: [type, type], resultType: .bool,
+      implementation: .inline("($1 = $2)"))
+    return .subquery(TypedSubquery(kind: .compare([self], [equality], isAll: false), query: rows))
+  }
+
+  /// The relations that it names, except those of its own subqueries.
+  func freeRelations(_ rangeTable: RangeTable) -> Set<Int> {
+    hasSubquery ? QueryWalker.outerRelations(of: self, rangeTable) : relations
+  }
+
+  /// The operands of OR.
+  var disjuncts: [TypedExpression] { if case .or(let items) = self { items.flatMap(\.disjuncts) } else { [self] } }
+
+  /// The conditions on parameters under which an expression of a query equals this one of an index; nil if it never does.
+  func tests(toEqual given: TypedExpression) -> [TypedExpression]? {
+    switch (unwrapped, given.unwrapped) {
+    case (.column(let left, let leftIndex, _), .column(let right, let rightIndex, _)):
+      return left == right && leftIndex == rightIndex ? [] : nil
+    case (.constant(let left, _), .constant(let right, _)): return left == right ? [] : nil
+    case (.constant, .parameter): return [.inline("($1 = $2)", [given.unwrapped, unwrapped])]
+    case (.call(let left), .call(let right)):
+      guard left.signature.implementation == right.signature.implementation, left.type.oid == right.type.oid,
+        left.argumentTypes.elementsEqual(
+          right.argumentTypes,
+          by: {
+            $0.oid == $1.oid && $0.sqliteOrderCollation == $1.sqliteOrderCollation
+          })
+      else { return nil }
+      let all = zip(left.arguments, right.arguments).compactMap { $0.tests(toEqual: $1) }
+      return all.count == left.arguments.count ? all.flatMap(\.self) : nil
+    default: return unwrapped == given.unwrapped ? [] : nil
+    }
+  }
+}

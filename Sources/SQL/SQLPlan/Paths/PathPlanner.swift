@@ -1,0 +1,121 @@
+import Metadata
+import SQLTypes
+
+/// Chooses how shards read the tables of one statement. The writer asks it for each SELECT, once that has its final form.
+package final class PathPlanner {
+  /// For tests: the number of the plan, from 1, that each SELECT takes in place of the best one.
+  package static let forcedPathSetting = "kunlog.access_path"
+
+  let forcedPath: Int
+  private let planner: Planner
+  private let choosesPaths: Bool
+  private var tables: [Int: (id: ObjectID, table: IndexedTable)] = [:]
+
+  init(_ planner: Planner, rules: Set<Rule>) {
+    (self.planner, choosesPaths) = (planner, rules.contains(.choosePaths))
+    forcedPath = planner.session.settings[Self.forcedPathSetting].flatMap { Int($0) } ?? 0
+  }
+
+  var image: Image { planner.image }
+
+  /// nil unless the relation is a table.
+  func table(_ id: Int, _ rangeTable: RangeTable) -> IndexedTable? {
+    guard case .table(let definition) = rangeTable[id].source else { return nil }
+    if let known = tables[id], known.id == definition.id { return known.table }
+    let table = IndexedTable(definition, id, rangeTable, planner)
+    tables[id] = (definition.id, table)
+    return table
+  }
+
+  /// nil unless it is a table whose index the writer can name.
+  func paths(of id: Int, where conjuncts: [TypedExpression], _ writer: SQLWriter) -> TablePaths? {
+    guard writer.tables[id]?.slot != nil, writer.lookups[id] == nil, let table = table(id, writer.rangeTable),
+      table.isPlannable
+    else { return nil }
+    return TablePaths(table, where: conjuncts, reading: writer.usedColumns[id], writer.rangeTable)
+  }
+
+  /// nil if there is nothing to choose, or if the SELECT has a form for which SQLite chooses.
+  func search(_ select: Select, _ goal: SearchGoal, _ writer: SQLWriter) -> Search? {
+    guard choosesPaths, let join = FlatJoin(select), (1...JoinPlanner.maximumTables).contains(join.inner.count),
+      join.inner.contains(where: { hasSecondaryIndex($0, writer) }) || join.conjuncts.contains(where: \.hasSubquery)
+        || join.inner.count > 1 && goal.wantedRows != nil && !goal.order.isEmpty || forcedPath > 0,
+      !findsOneRow(join, writer)
+    else { return nil }
+    let tables = join.inner.compactMap { paths(of: $0, where: join.conjuncts, writer) }
+    guard tables.count == join.inner.count else { return nil }
+    let planner = JoinPlanner(self, writer, join, tables, isOrdered: select.isOrdered, goal: goal)
+    guard writer.rangeTable.keepsScanOrder, !goal.ignoresOrder else { return planner.search() }
+    // In MySQL's dialect, each plan must give the order that a split table would have.
+    let id = join.inner[0]
+    guard goal.takesSortKeys, join.inner.count == 1, join.padded.isEmpty, planner.starts().count > 1,
+      !join.conjuncts.contains(where: { $0.disjuncts.count > 1 || $0.isVolatile }),
+      let scan = ScanOrder(id, join.conjuncts, unread: [id], writer.rangeTable, image)
+    else { return nil }
+    let keys = scan.keys(after: goal.order, reading: writer.usedColumns[id])
+    planner.goal.order += keys
+    guard var search = planner.search() else { return nil }
+    search.tieBreakers = keys
+    return search
+  }
+
+  private func hasSecondaryIndex(_ id: Int, _ writer: SQLWriter) -> Bool {
+    guard case .table(let table) = writer.rangeTable[id].source else { return false }
+    return image.indexes(of: table.id).contains { !$0.isRowKey }
+  }
+
+  /// Whether a unique key gives the only row of the only table. SQLite then has no other choice.
+  private func findsOneRow(_ join: FlatJoin, _ writer: SQLWriter) -> Bool {
+    guard join.inner.count == 1, !join.conjuncts.contains(where: \.hasSubquery),
+      let estimates = TableEstimates(join.inner[0], writer.rangeTable, image)
+    else { return false }
+    let fixed = join.conjuncts.compactMap(estimates.fixedColumn).filter { $0.values == 1 }
+    return estimates.hasUniqueKey(within: Set(fixed.map(\.column)))
+      && !join.conjuncts.contains { $0.contains(\.isCollation) }
+  }
+
+  /// The index for the right side of a left join; nil if SQLite has no other one to prefer.
+  func lookup(of id: Int, on condition: TypedExpression, _ writer: SQLWriter) -> IndexName? {
+    guard choosesPaths, condition.conjuncts.count > 1, hasSecondaryIndex(id, writer), !writer.rangeTable.keepsScanOrder,
+      let table = paths(of: id, where: condition.conjuncts, writer), !table.hasUnknownComparison,
+      case let all = table.paths(before: []), all.count > 1,
+      let best = JoinPlanner.lookup(among: all), best.implied.isEmpty
+    else { return nil }
+    return best.index
+  }
+
+  /// Where SQLite chooses the index: what the conditions imply, in the forms that it can search by.
+  func implied(by conjuncts: [TypedExpression], _ writer: SQLWriter) -> [(
+    sql: [TypedExpression], tests: [TypedExpression]
+  )] {
+    var ids: Set<Int> = []
+    for conjunct in conjuncts {
+      for id in conjunct.relations where writer.tables[id]?.slot != nil {
+        let indexes = writer.rangeTable[id].indexes
+        if !conjunct.isLeakproof || conjunct.children.contains(where: { $0.type.oid == SQLType.timestamptz.oid })
+          || !indexes.conditions.isEmpty
+        {
+          ids.insert(id)
+        }
+      }
+    }
+    return ids.sorted().compactMap { table($0, writer.rangeTable) }.flatMap { table in
+      let paths = TablePaths(table, where: conjuncts, reading: nil, writer.rangeTable)
+      // SQLite would prefer the index of a flag to a better one.
+      let keys = paths.indexedConditions.filter { $0.isImplied && $0.semiJoin == nil && $0.key.type != .bool }
+      var seen = Set(conjuncts)
+      let all =
+        keys.map { (sql: [$0.sql], tests: $0.tests) }
+        + paths.partialIndexes.map { (sql: $0.conjuncts, tests: $0.tests) }
+      return all.compactMap { found -> (sql: [TypedExpression], tests: [TypedExpression])? in
+        let new = found.sql.filter { found.tests.isEmpty ? seen.insert($0).inserted : !seen.contains($0) }
+        if found.sql.count == 1 { seen.insert(found.sql[0]) }
+        return new.isEmpty ? nil : (new, found.tests)
+      }
+    }
+  }
+}
+
+extension TypedExpression {
+  fileprivate var isCollation: Bool { if case .collate = self { true } else { false } }
+}

@@ -1,0 +1,133 @@
+import SQLTypes
+
+/// How a shard finds the rows of one SELECT's FROM and WHERE. With several plans, it probes them and takes the cheapest.
+struct Search {
+  struct Plan {
+    /// The tables of the inner join, from the outermost loop; empty if SQLite chooses.
+    var paths: [AccessPath]
+    /// Conditions that it tests in another form.
+    var replaced: [TypedExpression: TypedExpression] = [:]
+    /// nil: it is taken if its tests pass.
+    var probe: Probe?
+    /// The estimate for finding all rows.
+    var cost: Double
+
+    var tests: [TypedExpression] { paths.first?.tests ?? [] }
+  }
+
+  /// How a plan's work is measured: see `PathChoice.Path.probe`.
+  enum Probe {
+    /// A limit to the work of the other probes.
+    case fixed(cost: Double)
+    /// Trusts the estimate of a scan, unless the tablet has grown far beyond it.
+    case scan(IndexedTable, rowCost: Double)
+    /// Counts the keys that a path collects.
+    case keys(AccessPath, rowCost: Double)
+    /// Follows the plan's loops, until the last has found so many rows if it can stop early.
+    case loops([Loop], order: SortKey?, wantedRows: TypedExpression?)
+  }
+
+  struct Loop {
+    var path: AccessPath
+    /// What its rows must also meet.
+    var filter: [TypedExpression]
+    var rowCost: Double
+  }
+
+  var join: FlatJoin
+  var plans: [Plan]
+  /// Further keys for ORDER BY, with which all plans give one order.
+  var tieBreakers: [SortKey] = []
+}
+
+/// What a SELECT does with its rows, as far as that favours a plan.
+struct SearchGoal {
+  var order: [SortKey] = []
+  /// The number of rows after which it stops, if they come in that order.
+  var wantedRows: TypedExpression?
+  /// Whether its result is the same for any order of the rows.
+  var ignoresOrder = false
+  /// Whether further keys in ORDER BY would fix the order of the rows.
+  var takesSortKeys = false
+
+  /// For a limit that is known only later.
+  static var someRows: TypedExpression { .constant(.integer(100), .int8) }
+}
+
+extension SearchGoal {
+  /// - Parameter wantedRows: the reader stops after these, although the query has no LIMIT.
+  init(_ select: Select, _ query: Query, wantedRows given: TypedExpression?) {
+    let outputs = select.outputs(query)
+    guard !select.hasWindows, select.distinct == .no || select.distinct == .all else { return }
+    order = query.orderBy
+    if select.isGrouped {
+      ignoresOrder = select.groupBy.isEmpty && outputs.allSatisfy(\.ignoresOrderOfRows)
+      // SQLite returns a group before it has read all rows only if it need not sort the groups.
+      if order.isEmpty { order = select.groupBy.map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } }
+      guard !order.isEmpty, order.map(\.expression) == select.groupBy else {
+        order = []
+        return
+      }
+    }
+    takesSortKeys = !select.isGrouped && select.distinct == .no && !outputs.contains(where: \.isVolatile)
+    wantedRows = given
+    guard let limit = query.limit else { return }
+    // Without ORDER BY, all pages must get the same plan.
+    let counts = [limit] + (order.isEmpty ? [] : [query.offset].compactMap(\.self))
+    wantedRows =
+      counts.count == 1 ? limit : .inline("(min($1, 1 << 60) + min(coalesce($2, 0), 1 << 60))", counts, .int8)
+    if !counts.allSatisfy({ $0.relations.isEmpty && $0.isPushable }) { wantedRows = Self.someRows }
+  }
+}
+
+extension TypedExpression {
+  /// For a value of an aggregated query.
+  fileprivate var ignoresOrderOfRows: Bool {
+    switch self {
+    case .column, .subquery: false
+    case .aggregate(let call):
+      ["count", "sum", "avg", "min", "max"].contains(call.signature.name) && !call.type.isFoldedText && !isVolatile
+    default: children.allSatisfy(\.ignoresOrderOfRows)
+    }
+  }
+}
+
+/// A FROM that is an inner join, followed by left joins with single entries.
+struct FlatJoin {
+  private(set) var inner: [Int] = []
+  private(set) var padded: [(relation: Int, condition: TypedExpression?)] = []
+  /// Those of WHERE, those of the inner joins, and the equalities that follow from them.
+  private(set) var conjuncts: [TypedExpression]
+
+  init?(_ select: Select) {
+    conjuncts = select.condition?.conjuncts ?? []
+    for node in select.from {
+      guard add(node) else { return nil }
+    }
+    guard inner.count > 1 else { return }
+    // An index of any table may serve the value that a join passes on.
+    let own = Set(select.from.flatMap(\.relations))
+    let derived = PredicateCollector.derived(conjuncts) { $0.relations.isDisjoint(with: own) && $0.isPushable }
+    conjuncts += derived.filter { !conjuncts.contains($0) }.withoutRepeats
+  }
+
+  private mutating func add(_ node: FromNode) -> Bool {
+    switch node {
+    case .relation(let id): inner.append(id)
+    case .join(.inner, let left, let right, let condition):
+      guard add(left), add(right) else { return false }
+      conjuncts += condition?.conjuncts ?? []
+    case .join(.left, let left, .relation(let id), let condition):
+      guard add(left) else { return false }
+      padded.append((id, condition))
+    default: return false
+    }
+    return true
+  }
+
+  /// The join with its inner tables in this order, without `conjuncts`.
+  func node(_ order: [Int]) -> FromNode {
+    let joined = FromNode(joining: order, left: [:])
+    return padded.reduce(joined) { .join(.left, $0, .relation($1.relation), condition: $1.condition) }
+  }
+}

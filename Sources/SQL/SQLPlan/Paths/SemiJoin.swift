@@ -1,0 +1,60 @@
+import SQLTypes
+
+/// EXISTS or IN over one table, which equalities tie to the outer row. Either table can be read first: SQLite runs IN once and
+/// searches the outer table by its values, and runs EXISTS for each outer row.
+struct SemiJoin {
+  struct Pair {
+    /// A column of the outer table, and one of the subquery's.
+    var key: TypedExpression
+    var column: TypedExpression
+    var equality: FunctionSignature
+
+    var condition: TypedExpression { .call(.init(signature: equality, arguments: [key, column], type: .bool)) }
+  }
+
+  /// The subquery's table, and the conditions that name no other one.
+  let relation: Int
+  let conjuncts: [TypedExpression]
+  let pairs: [Pair]
+  /// An IN that is true wherever the subquery is.
+  let asMembership: TypedExpression
+  /// For IN: the EXISTS that is true for the same rows.
+  let asExistence: TypedExpression?
+
+  init?(_ subquery: TypedSubquery, of outer: Int, _ rangeTable: RangeTable) {
+    let query = subquery.query
+    guard case .select(let select) = query.body, select.from.count == 1, case .relation(let id) = select.from[0],
+      id != outer, case .table = rangeTable[id].source, !select.isGrouped, !select.hasWindows,
+      select.distinct == .no || select.distinct == .all, query.commonTables.isEmpty, query.offset == nil
+    else { return nil }
+    func pair(_ key: TypedExpression, _ column: TypedExpression, _ equality: FunctionSignature) -> Pair? {
+      guard equality.isNativeEquality, case .column(outer, _, let keyType) = key.unwrapped,
+        case .column(id, _, let type) = column.unwrapped,
+        [keyType, key.type, column.type].allSatisfy(type.comparesLike)
+      else { return nil }
+      return Pair(key: key, column: column, equality: equality)
+    }
+    let all = select.condition?.conjuncts ?? []
+    (relation, conjuncts) = (id, all.filter { $0.freeRelations(rangeTable).isSubset(of: [id]) })
+    switch subquery.kind {
+    case .exists:
+      var found: [Pair] = []
+      for case .call(let call) in all where call.arguments.count == 2 {
+        let (left, right) = (call.arguments[0], call.arguments[1])
+        if let pair = pair(left, right, call.signature) ?? pair(right, left, call.signature) { found.append(pair) }
+      }
+      guard !found.isEmpty else { return nil }
+      let rows = Query(Select(targets: found.map(\.column), from: select.from, condition: .all(conjuncts)))
+      let kind = TypedSubquery.Kind.compare(found.map(\.key), found.map(\.equality), isAll: false)
+      (pairs, asMembership, asExistence) = (found, .subquery(TypedSubquery(kind: kind, query: rows)), nil)
+    case .compare(let keys, let operators, isAll: false) where query.limit == nil && conjuncts.count == all.count:
+      let found = keys.indices.compactMap { pair(keys[$0], select.targets[$0], operators[$0]) }
+      guard found.count == keys.count else { return nil }
+      let rows = Select(
+        targets: [found[0].column], from: select.from, condition: .all(all + found.map(\.condition)))
+      (pairs, asMembership) = (found, .subquery(subquery))
+      asExistence = .subquery(TypedSubquery(kind: .exists, query: Query(rows)))
+    default: return nil
+    }
+  }
+}

@@ -1,0 +1,206 @@
+import SQLTypes
+
+/// The access paths of one table under a query's conditions.
+struct TablePaths {
+  /// Shares of the rows where statistics say nothing: for a value of another table, for a given value, and between two bounds.
+  private static let (joinedShare, givenShare, narrowShare) = (0.005, 0.02, 0.01)
+  /// For a list whose length the plan does not know.
+  private static let listLength = 10.0
+
+  let table: IndexedTable
+  let conjuncts: [TypedExpression]
+  let conditions: [KeyCondition]
+  /// The other relations that those name.
+  let partners: Set<Int>
+  private let analysis: ConditionAnalysis
+  /// The columns that the query reads; nil: whole rows.
+  private let usedColumns: Set<Int>?
+  /// For each index that may have the rows: the tests under which it has, and the conditions on each of its keys.
+  private let candidates: [(index: IndexedTable.Index, tests: [TypedExpression], conditions: [[KeyCondition]])]
+
+  init(
+    _ table: IndexedTable, where conjuncts: [TypedExpression], reading usedColumns: Set<Int>?, _ rangeTable: RangeTable
+  ) {
+    let analysis = ConditionAnalysis(relation: table.relation, rangeTable: rangeTable)
+    let conditions = analysis.conditions(of: conjuncts)
+    (self.table, self.conjuncts, self.usedColumns) = (table, conjuncts, usedColumns)
+    (self.analysis, self.conditions, partners) = (analysis, conditions, Set(conditions.flatMap(\.needs)))
+    candidates = table.indexes.compactMap { index in
+      index.tests(toCover: conjuncts, conditions, analysis).map { tests in
+        (index, tests, index.keys.map { key in conditions.compactMap { $0.rewritten(for: key) } })
+      }
+    }
+  }
+
+  /// The partial indexes that may have the rows.
+  var partialIndexes: [(conjuncts: [TypedExpression], tests: [TypedExpression])] {
+    candidates.filter { !$0.index.conjuncts.isEmpty }.map { ($0.index.conjuncts, $0.tests) }
+  }
+
+  /// The conditions on keys of indexes.
+  var indexedConditions: [KeyCondition] { candidates.flatMap { $0.conditions.joined() } }
+
+  /// The paths that search a range of a B-tree, or give the order.
+  ///
+  /// - Parameter unknown: the relations that are read later.
+  func paths(before unknown: Set<Int>, order: [SortKey] = []) -> [AccessPath] {
+    let fixed = conditions.filter { $0.kind == .equal && $0.needs.isDisjoint(with: unknown) && !$0.isImplied }
+    let order = order.filter { key in
+      !key.expression.isRowIndependent && !fixed.contains { $0.key.tests(toEqual: key.expression)?.isEmpty == true }
+    }
+    var all: [AccessPath] = []
+    for (index, tests, byKey) in candidates {
+      var (used, keyCount) = ([KeyCondition](), 0)
+      for conditions in byKey {
+        let usable = conditions.filter { $0.needs.isDisjoint(with: unknown) }
+        let (certain, optional) = (usable.filter { !$0.isOptional }, usable.filter(\.isOptional))
+        var next = Self.tightest(certain)
+        if next.first?.kind.isPoint != true, !optional.isEmpty, !used.contains(where: { $0.semiJoin != nil }) {
+          all.append(path(index, used + next, keyCount: keyCount + min(1, next.count), tests, order))
+          next = Self.tightest(usable)
+        }
+        guard !next.isEmpty else { break }
+        (used, keyCount) = (used + next, keyCount + 1)
+        guard next[0].kind.isPoint, keyCount != index.uniqueCount else { break }
+      }
+      all.append(path(index, used, keyCount: keyCount, tests, order))
+    }
+    return all.filter { !$0.isScan || $0.order != nil }
+  }
+
+  /// One condition with single values if there is any, else all bounds.
+  private static func tightest(_ conditions: [KeyCondition]) -> [KeyCondition] {
+    let points = conditions.filter(\.kind.isPoint)
+    // A value of another table makes the index serve the join.
+    let best =
+      points.first { $0.kind == .equal && !$0.needs.isEmpty } ?? points.first { $0.kind == .equal }
+      ?? points.first { $0.semiJoin == nil } ?? points.first
+    let bounds = conditions.filter { $0.kind != .notNull }
+    return best.map { [$0] } ?? (bounds.isEmpty ? conditions : bounds)
+  }
+
+  private func path(
+    _ index: IndexedTable.Index, _ used: [KeyCondition], keyCount: Int, _ tests: [TypedExpression], _ order: [SortKey]
+  ) -> AccessPath {
+    var path = AccessPath(table)
+    (path.index, path.conditions, path.indexConjuncts) = (index.name, used, index.conjuncts)
+    (path.tests, path.sources) = ((tests + used.flatMap(\.tests)).withoutRepeats, Set(used.map(\.source)))
+    let hasAllKeys = keyCount == index.uniqueCount && used.allSatisfy { $0.kind == .equal || $0.kind == .list }
+    // A subquery may return any number of values.
+    path.isUnique = hasAllKeys && used.allSatisfy { if case .subquery = $0.sql { false } else { true } }
+    let share = used.map(share).reduce(table.estimates.share(index.conjuncts), *)
+    let bounds = used.count { !$0.kind.isPoint }
+    path.rows =
+      hasAllKeys
+      ? used.map(valueCount).reduce(1, *) : max(2, path.rows * share * (bounds > 1 ? 9 * Self.narrowShare : 1))
+    let columns = index.keys.compactMap { table.estimates.column($0.value) }
+    if index.name != .rowKey, usedColumns?.isSubset(of: columns) != true { path.rowCost = AccessPath.lookupCost }
+    let fixedCount = used.prefix { $0.kind == .equal || $0.kind == .null }.count
+    path.order = self.order(index.keys.dropFirst(fixedCount), order)
+    return path
+  }
+
+  private func order(_ keys: ArraySlice<IndexedTable.Index.Key>, _ wanted: [SortKey]) -> AccessPath.Order? {
+    guard let first = keys.first, let isReversed = wanted.first.map({ $0.isDescending != first.isDescending }) else {
+      return nil
+    }
+    let matched = zip(keys, wanted).prefix { key, sorted in
+      key.value.tests(toEqual: sorted.expression)?.isEmpty == true && key.collation == sorted.type.sqliteOrderCollation
+        && (key.isDescending != isReversed) == sorted.isDescending
+    }.map(\.0)
+    guard !matched.isEmpty else { return nil }
+    let rest = keys.dropFirst(matched.count).map { key in
+      let isDescending = key.isDescending != isReversed
+      return SortKey(expression: key.value, isDescending: isDescending, nullsFirst: !isDescending)
+    }
+    let groups = matched.map { table.estimates.column($0.value).map(table.estimates.distinctValues) ?? .infinity }
+    let groupRows = matched.count < wanted.count ? max(1, groups.reduce(table.estimates.rows, /)) : nil
+    // Keys that are not sorted as the index has them would cost a sort. An expression may fail outside of a partial index.
+    let sortable = rest.prefix {
+      table.estimates.column($0.expression) != nil && $0.type.sqliteOrderCollation == $0.type.sqliteCollation
+    }
+    return AccessPath.Order(first: wanted[0], rest: Array(sortable), groupRows: groupRows)
+  }
+
+  private func valueCount(_ condition: KeyCondition) -> Double {
+    condition.kind != .list ? 1 : condition.values.isEmpty ? Self.listLength : Double(condition.values.count)
+  }
+
+  private func share(_ condition: KeyCondition) -> Double {
+    let estimates = table.estimates
+    switch condition.kind {
+    case .equal, .list:
+      var share = condition.needs.isEmpty ? Self.givenShare : Self.joinedShare
+      if estimates.isAnalyzed, let column = estimates.column(condition.key) {
+        share = 1 / estimates.distinctValues(column)
+      }
+      return min(1, condition.key.type == .bool ? 0.5 : share * valueCount(condition))
+    case .null, .notNull:
+      guard case .isNull = condition.sql else { return Self.givenShare }
+      return estimates.isAnalyzed ? estimates.share([condition.sql]) : 0.5
+    case .lower, .upper: return 1 / 3
+    case .narrow: return Self.narrowShare
+    }
+  }
+
+  // MARK: Collected keys
+
+  /// The paths by a GIN index, and by a union of ranges.
+  ///
+  /// - Parameter hasKeyTable: whether a GIN index of the table serves a condition.
+  func collectingPaths(before unknown: Set<Int>, hasKeyTable: (TypedExpression) -> Bool) -> [AccessPath] {
+    guard table.rowColumns != nil else { return [] }
+    return conjuncts.enumerated().compactMap { place, conjunct in
+      var path = AccessPath(table)
+      (path.sources, path.rowCost) = ([place], AccessPath.lookupCost + AccessPath.sortCost)
+      if case .or = conjunct {
+        guard !indexedConditions.contains(where: { $0.source == place }),
+          let branches = union(conjunct, before: unknown, hasKeyTable)
+        else { return nil }
+        (path.rowKeys, path.tests) = (.union(branches), branches.flatMap(\.tests).withoutRepeats)
+        path.rows = branches.map(\.rows).reduce(0, +)
+      } else {
+        guard hasKeyTable(conjunct) else { return nil }
+        (path.rowKeys, path.rows) = (.keyTable(conjunct), max(2, path.rows * Self.joinedShare))
+      }
+      return path
+    }
+  }
+
+  private func mayBeUnion(_ condition: TypedExpression) -> Bool {
+    condition.disjuncts.count <= ConditionAnalysis.maximumBranches
+      && condition.freeRelations(analysis.rangeTable) == [table.relation]
+  }
+
+  private func union(_ condition: TypedExpression, before unknown: Set<Int>, _ hasKeyTable: (TypedExpression) -> Bool)
+    -> [AccessPath]?
+  {
+    let (branches, rangeTable) = (condition.disjuncts, analysis.rangeTable)
+    guard mayBeUnion(condition), !condition.isVolatile(rangeTable) else { return nil }
+    // The other conditions may give the first keys of an index, or admit a partial one.
+    let others = conjuncts.filter { if case .or = $0 { false } else { !$0.hasSubquery } }
+    var found: [AccessPath] = []
+    for branch in branches.map(\.conjuncts) {
+      let own = TablePaths(table, where: branch + others, reading: [], rangeTable)
+      let all = own.paths(before: unknown) + own.collectingPaths(before: unknown, hasKeyTable: hasKeyTable)
+      guard let best = all.filter({ $0.sources.contains { $0 < branch.count } }).min(by: { $0.rows < $1.rows })
+      else { return nil }
+      found.append(best)
+    }
+    return found
+  }
+
+  /// Whether SQLite may search an index by a condition that this analysis does not understand.
+  var hasUnknownComparison: Bool {
+    conjuncts.enumerated().contains { place, conjunct in
+      guard !conditions.contains(where: { $0.source == place }) else { return false }
+      switch conjunct {
+      case .or: if mayBeUnion(conjunct) { return false }
+      case .call(let call) where call.signature.name == "=" && call.arguments.contains(where: \.type.hasSpellings):
+        break
+      default: return false
+      }
+      return conjunct.contains(intoQueries: false) { part in table.indexes.contains { $0.keys[0].value == part } }
+    }
+  }
+}
