@@ -29,6 +29,8 @@ BUDGETS = Path(ROOT, "tools/budgets.toml")
 FAKETIME = "/usr/lib/*/faketime/libfaketime.so.1"
 # Background work spoils single samples, so the median of this many counts.
 SAMPLES = 5
+# System calls need more: one checkpoint of a replica makes as many as twenty transactions do.
+TRACED_SAMPLES = 80
 # These loads also get their system calls counted, and their instructions sorted by kind.
 DETAILED = ["read", "update", "block", "pgbench", "two-shards"]
 # These nodes work in batches, which a median would miss. All samples count for them, with their background work.
@@ -190,7 +192,7 @@ def count_system_calls(site: Site, names: list[str]) -> dict[str, Counts]:
         for name in names:
             client.warm_up()
             client.run(LOADS[name])
-            for _ in range(SAMPLES):
+            for _ in range(TRACED_SAMPLES):
                 start = time.time()
                 client.run(LOADS[name])
                 periods[name].append((start, time.time()))
@@ -204,7 +206,7 @@ def count_system_calls(site: Site, names: list[str]) -> dict[str, Counts]:
         samples = [Counter((node, call) for moment, node, call in calls if start <= moment < end) for start, end in periods[name]]
         # The mean, because a replica's checkpoint falls into only some samples. A median has all of it or nothing.
         total, times = sum(samples[1:], samples[0]), LOADS[name].times
-        runs = times * SAMPLES
+        runs = times * TRACED_SAMPLES
         syncs = [sum(number for (_, call), number in sample.items() if call in ("fsync", "fdatasync")) for sample in samples]
         counts[name] = {"system-calls": total.total() / runs, "syncs": statistics.median(syncs) / times}
         lines = [f"{node:12} {call:16} {number / runs:6.2f}\n" for (node, call), number in sorted(total.items())]

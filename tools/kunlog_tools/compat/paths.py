@@ -117,7 +117,8 @@ class Paths:
             parts[0] = self.chance.choice([
                 f"{alias}.{own} IN (SELECT s.{theirs} FROM {other} s WHERE {self.condition('s')})",
                 f"({alias}.state, {alias}.{own}) IN (SELECT s.state, s.{theirs} FROM {other} s)",
-                f"EXISTS (SELECT FROM {other} s WHERE s.{theirs} = {alias}.{own} AND s.id <> {alias}.id AND {self.condition('s')})"])
+                f"EXISTS (SELECT FROM {other} s WHERE s.{theirs} = {alias}.{own} AND s.id <> {alias}.id"
+                f" AND {self.condition('s')})"])
         return " AND ".join(parts)
 
     def value(self, type_name: str, *choices: object) -> str:
@@ -155,7 +156,8 @@ class Paths:
             lambda: f"({state} IS NULL OR #.state = {state})", lambda: f"({owner} = 1 OR #.owner {sign} {self.number(47)})",
             lambda: f"#.owner = coalesce({owner}, #.owner)", lambda: f"(#.owner = {owner} OR #.owner = {self.number(47)})",
             lambda: f"(#.owner, #.price) {bound}{pick(['', '='])} ({owner}, {price})",
-            lambda: f"(#.price {bound} {price} OR #.price = {pick([price, value('numeric', 20)])} AND #.id {sign} {self.number(900)})",
+            lambda: f"(#.price {bound} {price} OR #.price = {pick([price, value('numeric', 20)])}"
+            f" AND #.id {sign} {self.number(900)})",
             lambda: f"({self.condition(alias)} OR {self.condition(alias)})",
             lambda: f"CASE WHEN {self.condition(alias)} THEN #.id % 2 = 0 END"]
         return pick(forms)().replace("#", alias)

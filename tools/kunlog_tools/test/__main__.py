@@ -19,6 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from kunlog_tools import ROOT
+from kunlog_tools.compat.layouts import LAYOUTS
 
 from . import shares
 from .builds import TEST_PROGRAM, TIMEOUT_SECONDS, Outcome, build, run, swift_tests
@@ -65,7 +66,7 @@ def scripts(program: str) -> Checks:
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "check-mysql-shards": mysql_shards(program, [part for parts in shares.MYSQL_SHARD_PARTS for part in parts]),
-        "joins": ["tools/compat", "--kunlog", program, "--joins", "15", "--paths", "12"],
+        "joins": ["tools/compat", "--kunlog", program, "--joins", "40", "--paths", "24"],
         "reference": ["tools/reference", program, "--check"],
     }
 
@@ -107,6 +108,7 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
             chosen_import = shares.IMPORTS[number % len(shares.IMPORTS)]
             checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, chosen_import]
             checks["check-mysql-shards"] = mysql_shards(program, shares.MYSQL_SHARD_PARTS[number % len(shares.MYSQL_SHARD_PARTS)])
+            checks["joins"] += ["--layouts", list(LAYOUTS)[number % len(LAYOUTS)]]
             for pair in ALTERNATING:
                 del checks[pair[number % 2]]
         search = checks.pop("mutants")

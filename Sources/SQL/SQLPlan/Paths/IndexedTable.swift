@@ -96,8 +96,8 @@ extension IndexedTable.Index {
     var all: [TypedExpression] = []
     for wanted in self.conjuncts {
       let proofs = (wanted.disjuncts + [wanted]).flatMap { goal in
-        conjuncts.compactMap(goal.tests(toEqual:))
-          + conditions.compactMap { $0.tests(toImply: goal, analysis) }
+        // An implication holds for more values of the parameters than an equal text does.
+        conditions.compactMap { $0.tests(toImply: goal, analysis) } + conjuncts.compactMap(goal.tests(toEqual:))
       }
       guard let proof = proofs.min(by: { $0.count < $1.count }) else { return nil }
       all += proof

@@ -88,9 +88,9 @@ SELECT scans($$EXECUTE named('job77')$$), scans($$EXECUTE named('%77')$$);
 --> by_name | job
 PREPARE tried (int) AS SELECT * FROM job WHERE tries > $1;
 --> PREPARE
-SELECT scans('EXECUTE tried(3)'), scans('EXECUTE tried(2)');
---> [scans text | scans text]
---> retried | job
+SELECT scans('EXECUTE tried(5)'), scans('EXECUTE tried(3)'), scans('EXECUTE tried(2)');
+--> [scans text | scans text | scans text]
+--> retried | retried | job
 PREPARE field (text) AS SELECT * FROM job WHERE data ->> $1 = 'c7';
 --> PREPARE
 SELECT scans($$EXECUTE field('code')$$), scans($$EXECUTE field('other')$$);
