@@ -101,11 +101,21 @@ import Testing
       ("'blue' = any (tags)", ["1"]), ("'{red}' <@ tags", ["1"]), ("tags @> '{}'", ["1", "2", "4"]),
       ("tags @> '{red}' or d @> '{\"a\": 2}'", ["1", "4"]), ("not d @> '{\"a\": 1}'", ["3", "4"]),
     ]
+    func usesIndex(_ condition: String) async throws -> Bool {
+      let plan = try await cluster.query("explain select id from t where \(condition)")
+      return plan.compactMap { $0[0] }.joined().contains("Bitmap Index Scan")
+    }
+    // Shards build these indexes in the background.
+    for condition in ["d ? 'a'", "tags @> '{red}'", "d -> 'b' @> '[1]'"] {
+      for _ in 0..<3000 {
+        if try await usesIndex(condition) { break }
+        try await loopSleep(milliseconds: 10)
+      }
+    }
     for (condition, rows) in cases {
-      let sql = "select id from t where \(condition)"
-      #expect(try await cluster.query(sql + " order by id").map { $0[0] } == rows, "\(condition)")
-      let plan = try await cluster.query("explain " + sql).compactMap { $0[0] }.joined()
-      #expect(plan.contains("json_each") != condition.hasPrefix("not"), "\(condition)")
+      let found = try await cluster.query("select id from t where \(condition) order by id")
+      #expect(found.map { $0[0] } == rows, "\(condition)")
+      #expect(try await usesIndex(condition) != condition.hasPrefix("not"), "\(condition)")
     }
     #expect(try await cluster.run("update t set d = null where d @> '{\"a\": 1}' and tags && '{green}'") == "UPDATE 1")
     #expect(try await cluster.run("delete from t where d ? 'a'") == "DELETE 3")
