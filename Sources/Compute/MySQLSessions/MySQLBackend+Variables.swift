@@ -82,12 +82,12 @@ extension MySQLBackend {
       variables.mode.subtract([.zeroInDate, .realAsFloat])
     }
     session.writes.checksForeignKeys = variables.text("foreign_key_checks") == "1"
-    for name in Self.replicaSettings where variables.values["@@kunlog_" + name] != nil {
+    for name in Self.kunlogSettings where variables.values["@@kunlog_" + name] != nil {
       variables.values["@@kunlog_" + name] = .text(session.state.settings.known("kunlog." + name))
     }
   }
 
-  private static let replicaSettings = ["as_of", "max_staleness"]
+  private static let kunlogSettings = ["access_path", "as_of", "max_staleness"]
 
   private func sessionSettings(for variables: MySQLVariables) throws(SQLError) -> SessionSettings {
     let level = FeatureLevel.mysqlFunctions
@@ -115,7 +115,7 @@ extension MySQLBackend {
       try settings.setDefault(name, to: value)
     }
     // Until they are set, those of the role count.
-    for name in Self.replicaSettings where variables.values["@@kunlog_" + name] != nil {
+    for name in Self.kunlogSettings where variables.values["@@kunlog_" + name] != nil {
       let value = variables.text("kunlog_" + name)
       try settings.setDefault("kunlog." + name, to: value.isEmpty && name != "as_of" ? "0" : value)
     }
