@@ -41,7 +41,7 @@ extension Analyzer {
   ) throws(SQLError) -> (FromNode, [Scope.Item]) {
     switch item {
     case .table(let name, let alias):
-      if variables?.ruleOwner != nil, name == RuleRows.relation { return RuleRows.add(to: self) }
+      if routine.variables?.ruleOwner != nil, name == RuleRows.relation { return RuleRows.add(to: self) }
       let (id, item) = try table(name, alias, outer)
       return (.relation(id), [item])
     case .subquery(let select, let isLateral, let alias, let location):
@@ -92,9 +92,9 @@ extension Analyzer {
 
   /// The table whose columns an entry of FROM has: its own, or that of a transition table's trigger.
   func table(of id: Int) -> TableDefinition? {
-    var table = relations[id].map(ObjectID.init(rawValue:))
+    var table = origins[id].oid.map(ObjectID.init(rawValue:))
     if case .virtual(let rows) = rangeTable[id].source, rows.schema == VirtualRelation.given {
-      table = variables?.tables[rows.name]
+      table = routine.variables?.tables[rows.name]
     }
     return table.flatMap { planner.image.tables[$0] }
   }
@@ -104,7 +104,7 @@ extension Analyzer {
   ) throws(SQLError) -> Scope.Item {
     let names = alias?.columnNames ?? []
     var columns = scopeColumns(id)
-    var (isScalar, hasRowType) = (false, relations[id] != nil)
+    var (isScalar, hasRowType) = (false, origins[id].oid != nil)
     switch rangeTable[id].source {
     case .setFunction, .lockstep, .single:
       isScalar = columns.count == 1 && columns[0].expression.type.composite == nil
@@ -128,7 +128,7 @@ extension Analyzer {
     }
     let fieldNames = hasRowType && !names.isEmpty ? columns.map(\.name) : nil
     for (place, name) in names.enumerated() { columns[place].name = name }
-    if let alias { aliases[id] = alias.name }
+    if let alias { origins[id].alias = alias.name }
     // A view's text gives a renamed table its former name as an alias, and may still name the former schema before it.
     return Scope.Item(
       name: alias?.name ?? name, schema: alias == nil ? schema : nil, columns: columns, visibleColumns: columns,
@@ -150,8 +150,8 @@ extension Analyzer {
       return (id, try scopeItem(id, name.name, alias, at: name.location))
     }
     guard let found = try findRelation(name) else { throw noRelation(name) }
-    if viewDepth == 0, case .relation(let relation) = found {
-      references.append(
+    if context.depth == 0, case .relation(let relation) = found {
+      resolvedNames?.relations.append(
         Reference(
           id: relation.id, location: name.location, hasAlias: alias != nil,
           namesColumns: alias?.columnNames.isEmpty == false))
@@ -176,13 +176,13 @@ extension Analyzer {
           name: relation.name, columns: relation.columns.map { RangeTable.Column(name: $0.name, type: $0.type) },
           source: .virtual(relation)))
     }
-    relations[id] = found.oid
+    origins[id].oid = found.oid
     if case .relation(let relation) = found { guardAccess(to: id, relation.id, .select) }
     if SystemRelations.isRestricted(ObjectID(rawValue: found.oid)) {
       guardAccess(to: id, ObjectID(rawValue: found.oid), .select)
     }
     var schema = name.schema
-    if case .relation(let relation) = found, viewDepth == 0 {
+    if case .relation(let relation) = found, context.depth == 0 {
       schema = schema ?? planner.image.schemas[relation.schemaID].flatMap { $0.session == nil ? $0.name : nil }
     }
     var item = try scopeItem(id, name.name, alias, schema: schema, at: name.location)
@@ -481,7 +481,7 @@ extension Analyzer {
     if join.kind == .right || join.kind == .full, let used = neighbour(of: right, in: left) {
       throw failure(
         .invalidColumnReference,
-        "invalid reference to FROM-clause entry for table \"\(aliases[used] ?? rangeTable[used].name)\"",
+        "invalid reference to FROM-clause entry for table \"\(origins[used].alias ?? rangeTable[used].name)\"",
         at: join.location,
         detail: "The combining JOIN type must be INNER or LEFT for a LATERAL reference.")
     }

@@ -57,7 +57,7 @@ extension Analyzer {
       return query
     }
     let id = rangeTable.add(union(tables[...]), name: name)
-    unions.insert(id)
+    origins[id].isUnion = true
     return id
   }
 }
@@ -79,7 +79,7 @@ extension WriteAnalyzer {
     )
     var target = WriteTarget(
       table: heir, relation: id, named: parent, columns: places.map { own[$0] }, places: places, access: [])
-    (target.policies, target.owner) = (analyzer.policies(of: parent), analyzer.viewOwner)
+    (target.policies, target.owner) = (analyzer.policies(of: parent), analyzer.context.viewOwner)
     return guarded(target)
   }
 }

@@ -8,7 +8,7 @@ extension Analyzer {
   func policies(of table: TableDefinition) -> [Policy]? {
     let image = planner.image
     guard appliesPolicies, image.properties(of: table.id).contains(.rowSecurity(.enabled)) else { return nil }
-    let role = viewOwner ?? image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
+    let role = context.viewOwner ?? image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
     let standing = RoleStanding(role, image)
     (dependencies.user, dependencies.roles[role]) = (planner.session.user, standing)
     guard standing.isBound(by: table, image) else { return nil }
@@ -23,8 +23,8 @@ extension Analyzer {
     -> TypedExpression
   {
     // What policies read needs no privilege.
-    let place = accessPlaces.removeValue(forKey: relation)
-    defer { accessPlaces[relation] = place }
+    let place = origins[relation].accessPlace.take()
+    defer { origins[relation].accessPlace = place }
     let scope = Scope(parent: nil)
     var columns = scopeColumns(relation)
     if case .table(let table) = rangeTable[relation].source { columns = table.inDeclaredOrder(columns) }
@@ -47,23 +47,25 @@ extension Analyzer {
     var id = heirs.isEmpty ? addTable(table, name: name) : addUnion(of: [table] + heirs, name: name)
     defer {
       if heirs.isEmpty, planner.image.properties(of: table.id).contains(.rowSecurity(.enabled)) {
-        securedReads[id] = (table, viewOwner)
+        origins[id].securedRead = EntryOrigins.SecuredRead(table: table, viewOwner: context.viewOwner)
       }
     }
     guard let policies = policies(of: table) else { return id }
-    if viewDepth == 0, variables?.ruleOwner != nil, variables?.tables[VirtualRelation.given] == table.id {
+    if context.depth == 0, routine.variables?.ruleOwner != nil,
+      routine.variables?.tables[VirtualRelation.given] == table.id
+    {
       // `PastRowSecurity` applies the policies to rows that it supplies.
       let columns = Array(rangeTable[id].columns.prefix(table.columns.count))
       let rows = VirtualRelation(given: VirtualRelation.given, columns)
       id = rangeTable.add(RangeTable.Entry(name: name, columns: columns, source: .virtual(rows)))
     }
-    guard !policyTables.contains(table.id) else {
+    guard !context.policyTables.contains(table.id) else {
       throw failure(.invalidObjectDefinition, "infinite recursion detected in policy for relation \"\(name)\"")
     }
     let columns = scopeColumns(id)
     var select = Select(targets: columns.map(\.expression), from: [.relation(id)])
-    policyTables.append(table.id)
-    defer { policyTables.removeLast() }
+    context.policyTables.append(table.id)
+    defer { context.policyTables.removeLast() }
     let ranRoutines = exchange(&dependencies.runsRoutines, with: false)
     defer { if ranRoutines { dependencies.runsRoutines = true } }
     let test = try condition(policies, for: "select", on: id)
@@ -82,14 +84,14 @@ extension Analyzer {
   /// A subquery whose hidden rows no expression of the statement may see, as its errors would show them.
   func addBarrier(_ query: Query, name: String) -> Int {
     let id = rangeTable.add(query.fenced, name: name)
-    if query.limit == nil, query.offset == nil { barriers.insert(id) }
+    if query.limit == nil, query.offset == nil { origins[id].isBarrier = true }
     return id
   }
 
   /// Lets comparisons that cannot fail through barriers, so that indexes serve them.
   func passBarriers(_ query: Query) {
-    guard !barriers.isEmpty, case .select(let select) = query.body else { return }
-    for id in barriers.intersection(select.from.flatMap(\.relations)) {
+    guard case .select(let select) = query.body else { return }
+    for id in select.from.flatMap(\.relations) where origins[id].isBarrier {
       guard case .subquery(var inner) = rangeTable[id].source, case .select(var body) = inner.body, !body.isGrouped,
         !body.hasWindows, body.distinct == .no
       else { continue }

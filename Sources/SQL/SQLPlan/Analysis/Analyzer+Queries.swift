@@ -8,26 +8,24 @@ extension Analyzer {
   func analyzeQuery(
     _ statement: SelectStatement, parent: Scope, keepsUnknown: Bool = false
   ) throws(SQLError) -> Query {
-    let outer = (clause, hasAggregates, hasWindows, setReturningRelations, mysql, viewCollation)
-    defer { (clause, hasAggregates, hasWindows, setReturningRelations, mysql, viewCollation) = outer }
-    viewCollation = statement.viewCollation ?? viewCollation
+    let outer = (clause, mysql, level, context.viewCollation, checks.reach)
+    defer { (clause, mysql, level, context.viewCollation, checks.reach) = outer }
+    context.viewCollation = statement.viewCollation ?? context.viewCollation
     (mysql, parent.subqueryClause) = (statement.mysql, clause)
-    let (conditions, outerReach) = (ExpressionConditions(analyzer: self), checks.reach)
-    defer { checks.reach = outerReach }
-    conditions.begin(statement)
-    (hasAggregates, hasWindows, setReturningRelations) = (false, false, [])
+    ExpressionConditions(analyzer: self).begin(statement)
+    level = QueryLevel()
     let scope = Scope(parent: parent)
     var tables: [CommonTableQuery] = []
     if let with = statement.with { tables = try commonTables(with, scope) }
     var query: Query
+    // LIMIT and OFFSET see the columns of a SELECT, in order to refuse them.
+    var countScope = scope
     switch statement.body {
-    case .select(let core): query = try select(core, statement, scope, keepsUnknown: keepsUnknown)
-    case .values(let rows):
-      query = try values(rows, statement, scope, keepsUnknown: keepsUnknown)
-      selectScope = nil
-    case .setOperation:
-      query = try SetOperations(analyzer: self).query(statement, scope)
-      selectScope = nil
+    case .select(let core):
+      countScope = Scope(parent: scope)
+      query = try select(core, statement, countScope, outer: scope, keepsUnknown: keepsUnknown)
+    case .values(let rows): query = try values(rows, statement, scope, keepsUnknown: keepsUnknown)
+    case .setOperation: query = try SetOperations(analyzer: self).query(statement, scope)
     }
     query.commonTables = CheckedRows(analyzer: self).placed(tables)
     if mysql?.contains(.assigns) == true { query = typing.unrounded(query) }
@@ -35,8 +33,6 @@ extension Analyzer {
       subqueryLocks.append(locks)
     }
     passBarriers(query)
-    let countScope = selectScope ?? scope
-    selectScope = nil
     query.limit = try rowCount(statement.limit, .limit, countScope)
     query.offset = try rowCount(statement.offset, .offset, countScope)
     guard statement.isWithTies else { return query }
@@ -103,7 +99,7 @@ extension Analyzer {
       if mysql != nil {
         common.query = typing.addingHiddenColumns(for: query.columns.indices, to: query).query
       }
-      commonQueries[common.id] = common.query
+      commonTables[common.id].query = common.query
       all.append(common)
     }
     return all
@@ -113,7 +109,7 @@ extension Analyzer {
     _ table: CommonTable, _ query: Query, _ scope: Scope
   ) throws(SQLError) -> CommonTableQuery {
     let id = commonTables.count
-    commonTables.append((table.name, try commonColumns(table, query)))
+    commonTables.append(CommonEntry(columns: try commonColumns(table, query)))
     scope.commonTables.append((table.name, id))
     return CommonTableQuery(
       id: id, name: table.name, query: query, isRecursive: false, isMaterialized: table.materialization == .always)
@@ -202,7 +198,7 @@ extension Analyzer {
     }
     func differs(_ own: SQLType, _ wanted: SQLType) -> Bool {
       own != wanted
-        || mysql != nil && viewCollation != 0 && own.collation != nil
+        || mysql != nil && self.context.viewCollation != 0 && own.collation != nil
           && own.collation != wanted.collation ?? own.collation
     }
     guard zip(query.columns, types).contains(where: { differs($0.type, $1) }) else { return query }

@@ -13,9 +13,8 @@ extension Analyzer {
     if mysql != nil { first = try withFixedScales(first) }
     let id = commonTables.count
     for index in first.columns.indices { first.columns[index].forgetValues() }
-    firstTerms[id] = first
     let columns = try commonColumns(table, first)
-    commonTables.append((table.name, columns))
+    commonTables.append(CommonEntry(columns: columns, firstTerm: first))
     scope.commonTables.append((table.name, id))
     var second = try analyzeQuery(right, parent: scope, keepsUnknown: true)
     if case .select(let body) = second.body, body.hasAggregates {

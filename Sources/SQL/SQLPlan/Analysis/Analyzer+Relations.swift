@@ -61,7 +61,7 @@ extension Analyzer {
 
   /// Only the statements that run see MySQL's temporary tables under their databases' names; views never do.
   private func schema(of name: RelationName) -> String? {
-    guard mysql != nil, viewDepth == 0, appliesPolicies, storedRelation(name.name, in: "pg_temp") != nil else {
+    guard mysql != nil, context.depth == 0, appliesPolicies, storedRelation(name.name, in: "pg_temp") != nil else {
       return name.schema
     }
     let database = planner.session.searchPath.last
@@ -138,7 +138,7 @@ extension Analyzer {
   func scopeColumns(_ id: Int) -> [Scope.Column] {
     let entry = rangeTable[id]
     let invisible = mysql == nil ? [] : invisibleColumns(of: id)
-    return entry.columns.dropLast(unions.contains(id) ? 1 : 0).enumerated().map { index, column in
+    return entry.columns.dropLast(origins[id].isUnion ? 1 : 0).enumerated().map { index, column in
       var found = Scope.Column(
         name: column.name, expression: .column(relation: id, index: index, column.type), isNotNull: column.isNotNull)
       found.isInvisible = invisible.contains(index)
@@ -167,21 +167,13 @@ extension Analyzer {
   /// A view as a subquery of the range table.
   func addView(_ view: ViewDefinition, name: String, at location: SourceLocation) throws(SQLError) -> Int {
     dependencies.views[view.id] = view
-    guard viewDepth < 32 else {
+    guard context.depth < 32 else {
       throw failure(.invalidObjectDefinition, "infinite recursion detected in view \"\(view.name)\"", at: location)
     }
-    let outerText = text
-    let outerClause = clause
-    text = nil
-    viewDepth += 1
-    let outerOwner = exchange(&viewOwner, with: user(of: view))
-    let outermostOwner = exchange(&outerViewOwner, with: outerOwner ?? outerViewOwner)
-    defer {
-      (viewOwner, outerViewOwner) = (outerOwner, outermostOwner)
-      text = outerText
-      viewDepth -= 1
-      clause = outerClause
-    }
+    let outer = enterCatalogText(as: clause)
+    defer { leave(outer) }
+    context.depth += 1
+    context.enterView(ownedBy: user(of: view))
     let statements = try planner.parse(view.query)
     guard statements.count == 1, case .select(let select) = statements[0].statement else {
       throw failure(.internalError, "view \"\(view.name)\" cannot be read", at: location)
@@ -214,8 +206,8 @@ extension Analyzer {
       return VirtualRelation(
         given: name.name, columns.enumerated().map { .init(name: "c\($0 + 1)", type: $1.type.withoutDomain) })
     }
-    guard name.schema == nil, viewDepth == 0,
-      let table = variables?.tables[name.name].flatMap({ planner.image.tables[$0] })
+    guard name.schema == nil, context.depth == 0,
+      let table = routine.variables?.tables[name.name].flatMap({ planner.image.tables[$0] })
     else { return nil }
     use(table)
     return VirtualRelation(given: name.name, table.columns.map { .init(name: $0.name, type: $0.type.withoutDomain) })

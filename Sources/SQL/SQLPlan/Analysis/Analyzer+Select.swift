@@ -5,18 +5,17 @@ import SQLTypes
 // SELECT … FROM … WHERE … GROUP BY … HAVING … ORDER BY, with DISTINCT.
 extension Analyzer {
   func select(
-    _ core: SelectCore, _ statement: SelectStatement, _ outer: Scope, keepsUnknown: Bool
+    _ core: SelectCore, _ statement: SelectStatement, _ scope: Scope, outer: Scope, keepsUnknown: Bool
   ) throws(SQLError) -> Query {
     if let into = core.into {
       throw unsupported("SELECT INTO", at: into.location, hint: "Use CREATE TABLE and INSERT.")
     }
-    let scope = Scope(parent: outer)
     scope.windows = core.windows
     let from = try analyzeFrom(core.from, scope, outer: outer)
     (clause, scope.takesAggregates) = (.select, true)
-    columnLocations = [:]
+    notes.columnLocations = [:]
     var (targets, columns) = try selectTargets(core.targets, scope)
-    let targetLocations = columnLocations
+    let targetLocations = notes.columnLocations
     if !keepsUnknown {
       for index in targets.indices {
         columns[index].isUntypedNull = mysql != nil && literals.isUntypedNull(targets[index])
@@ -24,18 +23,18 @@ extension Analyzer {
         columns[index].type = targets[index].type
       }
     }
-    let functions = exchange(&setReturningRelations, with: [])
+    let functions = exchange(&level.setReturningRelations, with: [])
     var condition: TypedExpression?
     if let written = core.condition { condition = try whereCondition(written, over: from, scope) }
     if mysql != nil { scope.outputs = zip(columns, targets).map { Scope.Column(name: $0.name, expression: $1) } }
-    columnLocations = [:]
+    notes.columnLocations = [:]
     var having = try havingCondition(core, scope)
     clause = .orderBy
     let orderBy = try statement.orderBy.map { item throws(SQLError) in
       let key = try targetOrInput(item.expression, .orderBy, core, targets, columns, scope)
       return try expressions.sortKey(item, key.assignedValue(in: targets) ?? key)
     }
-    let otherLocations = columnLocations
+    let otherLocations = notes.columnLocations
     clause = .groupBy
     var sets = try GroupKeys(analyzer: self).sets(core, targets, columns, scope)
     if mysql != nil, sets.count > 1, sets[0].count < sets.count - 1 {
@@ -51,15 +50,15 @@ extension Analyzer {
       targets = targets.map { typing.roundingKeys(groupBy, in: $0) }
       having = try GroupKeys(analyzer: self).rollupCondition(having, keys: groupBy, scope)
     }
-    if !scope.aggregates.isEmpty { hasAggregates = true }
+    if !scope.aggregates.isEmpty { level.hasAggregates = true }
     let writtenHaving = having
     // In MySQL's dialect HAVING alone makes no group.
-    if mysql != nil, core.groupBy.isEmpty, !hasAggregates, let filter = having {
+    if mysql != nil, core.groupBy.isEmpty, !level.hasAggregates, let filter = having {
       (condition, having) = (typing.conjunction((condition?.conjuncts ?? []) + [filter]), nil)
     }
     var select = Select(
       targets: targets, from: from, condition: condition, groupBy: groupBy, having: having,
-      hasAggregates: hasAggregates, hasWindows: hasWindows)
+      hasAggregates: level.hasAggregates, hasWindows: level.hasWindows)
     NotNullResults(select, scope, self)?.mark(&columns, core, isRollup: sets.count > 1)
     select.distinct = try distinct(core, targets, columns, orderBy, scope)
     // Set-returning functions are expanded after groups, windows and DISTINCT ON, unless their results are grouped.
@@ -79,7 +78,6 @@ extension Analyzer {
         }
       }
     }
-    selectScope = scope
     var query = Query(body: .select(select), columns: columns, outputRelation: -1)
     query.orderBy = orderBy
     // The parser sorts WITH ROLLUP by its keys, with NULL last.
@@ -145,8 +143,9 @@ extension Analyzer {
     if isExpandedLate {
       return try rangeTable.run(SetFunctions.self) { $0.expandingLate(query, select, functions: functions) }
     }
-    return try rangeTable.run(LiftedGroups.self) { [isForDisplay] in
-      $0.lifted(query, aggregates: scope.aggregates, relation: scope.aggregatesRelation, isForDisplay: isForDisplay)
+    return try rangeTable.run(LiftedGroups.self) { [purpose] in
+      $0.lifted(
+        query, aggregates: scope.aggregates, relation: scope.aggregatesRelation, isForDisplay: purpose == .display)
     }
   }
 
@@ -163,7 +162,7 @@ extension Analyzer {
         let location = self.location(target.expression)
         for column in all {
           typed.append(column.expression)
-          columnLocations[column.expression] = columnLocations[column.expression] ?? location
+          notes.columnLocations[column.expression] = notes.columnLocations[column.expression] ?? location
           columns.append(
             Query.Column(
               name: column.name, type: column.expression.type, tableOID: column.tableOID,
@@ -176,7 +175,7 @@ extension Analyzer {
       if case .column(let name, false, let location) = target.expression {
         let column = try self.expressions.column(name, scope, at: location)
         value = column.expression
-        columnLocations[value] = columnLocations[value] ?? location
+        notes.columnLocations[value] = notes.columnLocations[value] ?? location
         output.tableOID = column.tableOID
         output.columnNumber = column.columnNumber
       } else {

@@ -78,7 +78,7 @@ extension AnalyzerPart {
 
   /// Converts a byte offset to a position in characters, from 1; nil if there is none.
   func position(_ location: SourceLocation) -> Int? {
-    guard location >= 0, let bytes = analyzer.text?.utf8, location <= bytes.count else { return nil }
+    guard location >= 0, let bytes = analyzer.context.text?.utf8, location <= bytes.count else { return nil }
     return bytes.prefix(location).reduce(into: 1) { count, byte in if byte & 0xC0 != 0x80 { count += 1 } }
   }
 }

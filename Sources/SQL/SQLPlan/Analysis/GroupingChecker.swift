@@ -21,7 +21,7 @@ struct GroupingChecker {
       while case .subquery(let query) = analyzer.rangeTable[source].source, case .select(let inner) = query.body,
         !inner.isGrouped,
         inner.from.count == 1, case .relation(let table) = inner.from[0], inner.condition == nil,
-        !analyzer.relations.keys.contains(source),
+        analyzer.origins[source].oid == nil,
         inner.targets.allSatisfy({ if case .column(table, _, _) = $0 { true } else { false } })
       {
         columns = columns.map { if case .column(_, let index, _) = $0 { inner.targets[index] } else { $0 } }
@@ -63,7 +63,7 @@ struct GroupingChecker {
     for child in expression.children { try check(child, locations, inSubquery: inSubquery) }
     if case .subquery(let subquery) = expression {
       var inner: [TypedExpression] = []
-      let written = analyzer.writtenQueries[subquery.query] ?? subquery.query
+      let written = analyzer.notes.writtenQueries[subquery.query] ?? subquery.query
       written.visit { if case .column = $0 { inner.append($0) } }
       // A column inside a grouped expression is allowed there.
       let grouped = Set(select.groupBy.flatMap { key in key.children.isEmpty ? [] : Array(key.relations) })
@@ -77,6 +77,6 @@ struct GroupingChecker {
   }
 
   private func aliasName(_ relation: Int) -> String {
-    analyzer.aliases[relation] ?? analyzer.rangeTable[relation].name
+    analyzer.origins[relation].alias ?? analyzer.rangeTable[relation].name
   }
 }

@@ -64,7 +64,8 @@ struct LockingClauses {
         throw analyzer.failure(
           .syntaxError, "\(name) must specify unqualified relation names", at: relation.location)
       }
-      guard let entry = entries.first(where: { (analyzer.aliases[$0.id] ?? rangeTable[$0.id].name) == relation.name })
+      guard
+        let entry = entries.first(where: { (analyzer.origins[$0.id].alias ?? rangeTable[$0.id].name) == relation.name })
       else {
         throw analyzer.failure(
           .undefinedTable, "relation \"\(relation.name)\" in \(name) clause not found in FROM clause",

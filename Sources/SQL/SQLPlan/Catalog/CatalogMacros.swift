@@ -39,14 +39,13 @@ extension ExpressionAnalyzer {
   func with<Result>(
     _ arguments: [TypedExpression], named names: [String], label: String = "", _ body: () throws(SQLError) -> Result
   ) throws(SQLError) -> Result {
-    let outer = (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth)
-    defer { (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth) = outer }
     let known = arguments.indices.flatMap { place in
       (["$\(place + 1)"] + names.dropFirst(place).prefix(1)).map { Program.Name($0, label: label, slot: place) }
     }
-    (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth) = (
-      RoutineVariables(known, arguments.map(\.type)), arguments, analyzer.viewDepth + 1
-    )
+    let variables = RoutineVariables(known, arguments.map(\.type))
+    let inlined = Analyzer.Routine(variables: variables, arguments: arguments, depth: analyzer.context.depth + 1)
+    let outer = exchange(&analyzer.routine, with: inlined)
+    defer { analyzer.routine = outer }
     return try body()
   }
 }

@@ -70,7 +70,9 @@ extension Planner {
       guard let (id, index) = column(target), let source = sources[id], source.anchor == nil || source.key == index
       else { continue }
       sources[id]?.column = index
-      sources[id]?.anchor = (place, [analyzer.aliases[id] ?? source.table.name, source.table.columns[index].name])
+      sources[id]?.anchor = (
+        place, [analyzer.origins[id].alias ?? source.table.name, source.table.columns[index].name]
+      )
     }
     // A table without a column in the view reaches one through the equalities of the joins.
     for _ in tables {

@@ -46,7 +46,7 @@ package struct DefinitionReader {
     }
     let analyzer = Analyzer(
       planner: Planner(image: names.image, session: session, parse: parse).forStoredText, text: nil)
-    analyzer.isForDisplay = true
+    analyzer.purpose = .display
     return (analyzer, try analyzer.analyzeQuery(select, parent: Scope(parent: nil)))
   }
 
@@ -156,7 +156,7 @@ struct DefinitionShape: Equatable {
     var clauses: [String] = []
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onExpression = { expressions.append($0.flattened) }
-    walker.onRelation = { relations.append(analyzer.relations[$0]) }
+    walker.onRelation = { relations.append(analyzer.origins[$0].oid) }
     walker.onQuery = { clauses.append(Self.clauses(of: $0)) }
     walker.walk(query)
     (self.expressions, self.relations, self.clauses) = (expressions, relations, clauses)

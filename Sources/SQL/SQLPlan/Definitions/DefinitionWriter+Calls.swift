@@ -14,7 +14,7 @@ extension DefinitionWriter {
     // An object has another oid after a dump and reload, so a name stays one even if its cast to a number was folded.
     if type.isRegistered || [.oid, .int4, .int8].contains(type),
       let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }),
-      let written = type.isRegistered ? type : analyzer.registeredTypes[oid],
+      let written = type.isRegistered ? type : analyzer.notes.registeredTypes[oid],
       let name = names.registeredName(oid, as: written)
     {
       return Quoting.literal(name) + (type.isRegistered ? "" : "::" + written.displayName) + label

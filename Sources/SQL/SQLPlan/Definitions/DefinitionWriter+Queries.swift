@@ -148,10 +148,10 @@ extension DefinitionWriter {
     var isNamed = true
     switch entry.source {
     case .table, .virtual:
-      guard let oid = analyzer.relations[id], let name = names.displayName(oid) else { throw Self.unwritable }
+      guard let oid = analyzer.origins[id].oid, let name = names.displayName(oid) else { throw Self.unwritable }
       text += name
     case .subquery(let query):
-      if let oid = analyzer.relations[id] {
+      if let oid = analyzer.origins[id].oid {
         guard let name = names.displayName(oid) else { throw Self.unwritable }
         text += name
       } else {
@@ -163,7 +163,7 @@ extension DefinitionWriter {
     case .commonTable: text += Quoting.name(entry.name)
     default: throw Self.unwritable
     }
-    if let alias = analyzer.aliases[id] ?? (isNamed ? nil : entry.name) { text += " " + Quoting.name(alias) }
+    if let alias = analyzer.origins[id].alias ?? (isNamed ? nil : entry.name) { text += " " + Quoting.name(alias) }
   }
 
   private mutating func values(_ rows: [[TypedExpression]]) throws(SQLError) {

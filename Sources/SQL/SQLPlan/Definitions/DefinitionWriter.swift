@@ -119,7 +119,7 @@ struct DefinitionWriter {
     let entry = analyzer.rangeTable[relation]
     guard entry.columns.indices.contains(index) else { throw Self.unwritable }
     let name = Quoting.name(entry.columns[index].name)
-    return namesTables ? "\(Quoting.name(analyzer.aliases[relation] ?? entry.name)).\(name)" : name
+    return namesTables ? "\(Quoting.name(analyzer.origins[relation].alias ?? entry.name)).\(name)" : name
   }
 
   private mutating func junction(

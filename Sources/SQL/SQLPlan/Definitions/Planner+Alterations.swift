@@ -61,7 +61,7 @@ extension Planner {
   private func replacingNames(
     in query: String, _ replacement: (Analyzer.Reference) -> String?
   ) throws(SQLError) -> String {
-    let analyzer = Analyzer(planner: self, text: nil)
+    let analyzer = Analyzer(planner: self, text: nil, notesNames: true)
     guard case .select(let select)? = try parse(query).first?.statement else { return query }
     _ = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
     return try replacingNames(in: query, analyzer, replacement)
@@ -72,7 +72,7 @@ extension Planner {
     throws(SQLError) -> String
   {
     var edit = TextEdit(query)
-    for place in analyzer.namedObjects {
+    for place in analyzer.names.references {
       guard let text = replacement(place) else { continue }
       if let function = image.functions[place.id], function.kind == "operator" {
         let schema = quoteIdentifier(image.schemas[function.schemaID]?.name ?? "")
@@ -108,13 +108,13 @@ extension Planner {
   /// What a view's query gives and reads; nil if it cannot be analysed. A new column that takes the place of another one
   /// in the query, or joins by its name, changes what it reads.
   package func meaning(ofQuery query: String) -> QueryMeaning? {
-    let analyzer = Analyzer(planner: forStoredText.checking.markingDomains, text: query)
+    let analyzer = Analyzer(planner: forStoredText.checking.markingDomains, text: query, notesNames: true)
     guard case .select(let select)? = try? parse(query).first?.statement,
       let columns = try? viewColumns(select, names: [], analyzer)
     else { return nil }
     return QueryMeaning(
       columns: columns, access: analyzer.dependencies.access.filter { $0.viewOwner == nil },
-      positional: Set(analyzer.references.filter(\.namesColumns).map(\.id)))
+      positional: Set(analyzer.names.relations.filter(\.namesColumns).map(\.id)))
   }
 }
 
@@ -132,12 +132,6 @@ package struct QueryMeaning: Equatable {
 }
 
 extension Analyzer {
-  /// The relations and routines that the text names. Some parts are analysed twice, so a place may be listed twice.
-  var namedObjects: [Reference] {
-    let calls = routineReferences.sorted { $0.key < $1.key }.map { Reference(id: $1, location: $0, hasAlias: true) }
-    return (references + calls).filter { $0.location >= 0 }
-  }
-
   /// A table or view that FROM names, outside of the views that it reads.
   struct Reference {
     var id: ObjectID

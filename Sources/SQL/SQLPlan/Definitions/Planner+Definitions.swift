@@ -49,10 +49,10 @@ extension Planner {
     try analyzer.refuseUseOfNames(in: typed)
     // Tablets get the values that the stored text has: `'today'` is the day of the definition.
     let stored = try analyzer.expressions.storedText(expression, on: definition)
-    analyzer.text = nil
+    analyzer.context.text = nil
     let resolved = try analyzer.typing.coerceToBoolean(
       analyzer.expressions.analyze(analyzer.parseExpression(stored), scope), clause: "CHECK", at: -1)
-    analyzer.text = text
+    analyzer.context.text = text
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
     // A tablet knows only the names that objects had when they were stored. A domain's check is part of each statement.
@@ -249,7 +249,7 @@ extension Analyzer {
       return value.type.definition != nil && PlannerFunctions.looksUpNames(call.signature, [], .regclass)
         && (call.isCast || call.type == .json || call.type == .jsonb)
     }
-    guard usesNames, formerGeneration == nil else { return }
+    guard usesNames, context.formerGeneration == nil else { return }
     throw unsupported(
       "comparing or printing an array or a composite value with object names in a table's definition",
       hint: "Use the type oid.")

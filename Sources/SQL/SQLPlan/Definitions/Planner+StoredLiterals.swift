@@ -38,11 +38,10 @@ extension Planner {
     var bytes = Array(qualifyingTypes(in: original, analyze).utf8)
     // The analyzer knows only the last location of equal literals, so each pass may uncover an earlier one.
     for _ in 0..<bytes.count(where: Self.isQuote) {
-      let analyzer = Analyzer(planner: self, text: nil)
-      analyzer.readLiterals = []
+      let analyzer = Analyzer(planner: self, text: nil, notesNames: true)
       try analyze(String(decoding: bytes, as: UTF8.self), analyzer)
       let former = bytes
-      let byLocation = Dictionary(grouping: analyzer.readLiterals ?? [], by: \.location)
+      let byLocation = Dictionary(grouping: analyzer.names.literals, by: \.location)
       for (location, uses) in byLocation.sorted(by: { $0.key > $1.key }) where (0..<bytes.count).contains(location) {
         let texts = uses.map { storedText(of: $0, analyzer) }
         // A literal that is read as two different values stays as it is.
@@ -85,18 +84,17 @@ extension Planner {
   private func qualifyingTypes(
     in text: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
   ) -> String {
-    let analyzer = Analyzer(planner: self, text: nil)
-    analyzer.resolvedNames = ResolvedNames()
+    let analyzer = Analyzer(planner: self, text: nil, notesNames: true)
     // The caller reports errors, with positions in the client's text.
     guard (try? analyze(text, analyzer)) != nil else { return text }
     var edit = TextEdit(text)
-    for (location, id) in analyzer.resolvedNames?.rowTypes ?? [:] {
+    for (location, id) in analyzer.names.rowTypes {
       guard let relation = image.relation(id), edit.spells(relation.name, at: location),
         let name = qualifiedName(Analyzer.Reference(id: id, location: location, hasAlias: true))
       else { continue }
       edit.replace(edit.name(at: location), with: name)
     }
-    for (location, type) in analyzer.resolvedNames?.types ?? [:] where edit.spells(type.name, at: location) {
+    for (location, type) in analyzer.names.types where edit.spells(type.name, at: location) {
       let isTemporary = image.schema(named: type.schema)?.session != nil
       let isImplied =
         isTemporary
@@ -106,7 +104,7 @@ extension Planner {
       edit.replace(
         edit.name(at: location), with: (isShort ? "" : quoteIdentifier(type.schema) + ".") + quoteIdentifier(type.name))
     }
-    for (keyword, collation) in analyzer.resolvedNames?.collations ?? [:] where keyword >= 0 {
+    for (keyword, collation) in analyzer.names.collations where keyword >= 0 {
       let location = edit.skippingBlanks(from: keyword + "COLLATE".utf8.count)
       guard edit.spells(collation.shownName, at: location), let schema = image.schemas[collation.schemaID],
         edit.words(at: location).count > 1 || oldestCollation(named: collation.name)?.id != collation.id

@@ -75,7 +75,7 @@ private struct Meaning: Equatable {
     for part in parts {
       for (location, column) in part.names.columns { columns[location] = [part.origin(of: column)] }
       for (location, all) in part.names.stars { columns[location] = all.map(part.origin) }
-      for reference in part.analyzer.namedObjects { objects[reference.location] = reference.id }
+      for reference in part.analyzer.names.references { objects[reference.location] = reference.id }
     }
     self.columns = columns.filter { $0.key >= 0 }.sorted { $0.key < $1.key }.flatMap(\.value)
     self.objects = objects.sorted { $0.key < $1.key }.map(\.value)
@@ -135,7 +135,8 @@ extension Planner {
     var bound = function
     bound.body = text.replacingStatements(
       with: try text.statements.map { (written) throws(SQLError) in
-        let (statement, analyzer) = (try resolvingLiterals(in: written, analyze), Analyzer(planner: self, text: nil))
+        let statement = try resolvingLiterals(in: written, analyze)
+        let analyzer = Analyzer(planner: self, text: nil, notesNames: true)
         try analyze(statement, into: analyzer)
         return try replacingNames(in: statement, analyzer, qualifiedName)
       })
@@ -166,7 +167,8 @@ extension Planner {
       guard let name = write.writtenRelation, let analyzer = found.all.last,
         case .relation(let relation)? = try analyzer.findRelation(name)
       else { continue }
-      analyzer.references.append(.init(id: relation.id, location: name.location, hasAlias: write.hasTargetAlias))
+      analyzer.resolvedNames?.relations.append(
+        .init(id: relation.id, location: name.location, hasAlias: write.hasTargetAlias))
     }
     return found.all
   }
@@ -175,10 +177,10 @@ extension Planner {
 extension Analyzer {
   /// Takes what is needed to rewrite the text from another analyzer of the same text.
   fileprivate func addNames(of other: Analyzer) {
-    references += other.references
-    routineReferences.merge(other.routineReferences) { $1 }
-    readLiterals? += other.readLiterals ?? []
-    guard let names = other.resolvedNames else { return }
+    let names = other.names
+    resolvedNames?.relations += names.relations
+    resolvedNames?.routines.merge(names.routines) { $1 }
+    resolvedNames?.literals += names.literals
     resolvedNames?.types.merge(names.types) { $1 }
     resolvedNames?.rowTypes.merge(names.rowTypes) { $1 }
     resolvedNames?.collations.merge(names.collations) { $1 }

@@ -74,18 +74,20 @@ extension Planner {
 extension Analyzer {
   /// Whether names are resolved by the rules of `StoredExpression`. A function's body follows the search path, unless it is bound.
   var readsStoredText: Bool {
-    viewDepth != variableDepth || viewDepth == storedDepth || variables?.isBound == true
-      || text == nil && [.defaultValue, .generation, .check].contains(clause)
+    context.depth != routine.depth || context.depth == context.storedDepth || routine.variables?.isBound == true
+      || context.text == nil && [.defaultValue, .generation, .check].contains(clause)
   }
 
   /// Whether the text may come from the catalog, where types and collations can lack schemas that are not in the search path.
-  var mayReadStoredText: Bool { text == nil || planner.bodyAnalyzers != nil || variables?.ruleOwner != nil }
+  var mayReadStoredText: Bool {
+    context.text == nil || planner.bodyAnalyzers != nil || routine.variables?.ruleOwner != nil
+  }
 
   /// Analyses the argument of `StoredExpression.marker`. Clients can write that too, so it changes no check of privileges.
   func analyze(stored expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
-    let outer = (text, storedDepth)
-    (text, storedDepth) = (nil, viewDepth)
-    defer { (text, storedDepth) = outer }
+    let outer = context
+    defer { context = outer }
+    (context.text, context.storedDepth) = (nil, context.depth)
     return try expressions.analyze(expression, scope)
   }
 }

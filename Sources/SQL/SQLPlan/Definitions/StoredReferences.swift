@@ -31,11 +31,25 @@ struct ResolvedNames {
   var fields: [(type: UInt32, name: String)] = []
   /// The number of columns in USING and NATURAL joins.
   var joinColumnCount = 0
+  /// The tables and views in FROM.
+  var relations: [Analyzer.Reference] = []
+  /// The routines that it calls, by the locations of their names.
+  var routines: [SourceLocation: ObjectID] = [:]
+  /// The quoted literals that have been read as values.
+  var literals: [Analyzer.Literal] = []
+
+  /// The relations and routines that the text names. Some parts are analysed twice, so a place may be listed twice.
+  var references: [Analyzer.Reference] {
+    let calls = routines.sorted { $0.key < $1.key }.map { Analyzer.Reference(id: $1, location: $0, hasAlias: true) }
+    return (relations + calls).filter { $0.location >= 0 }
+  }
 }
 
 extension Analyzer {
   /// Whether locations refer to the caller's text. Views, checks of domains and a written table's expressions have their own.
-  var isInOwnText: Bool { viewDepth == 0 && clause != .check && clause != .defaultValue && clause != .generation }
+  var isInOwnText: Bool { context.depth == 0 && clause != .check && clause != .defaultValue && clause != .generation }
+
+  var names: ResolvedNames { resolvedNames ?? ResolvedNames() }
 
   /// Adds to `resolvedNames`, if the caller wants them.
   func noteName(_ change: (inout ResolvedNames) -> Void) {
@@ -44,7 +58,8 @@ extension Analyzer {
 
   /// Whether the column belongs to a subquery or a WITH query of the text, rather than to a table or view.
   func isOfSubquery(_ column: Scope.Column) -> Bool {
-    guard case .column(let id, _, _) = column.expression, relations[id] == nil, rangeTable.entries.indices.contains(id)
+    guard case .column(let id, _, _) = column.expression, origins[id].oid == nil,
+      rangeTable.entries.indices.contains(id)
     else { return false }
     switch rangeTable[id].source {
     case .subquery, .commonTable: return true
@@ -74,7 +89,7 @@ package struct StoredReferences {
   let ownRows: [Int]
   var isQuery = false
 
-  var names: ResolvedNames { analyzer.resolvedNames ?? ResolvedNames() }
+  var names: ResolvedNames { analyzer.names }
   private var image: Image { analyzer.planner.image }
 
   /// The functions that it calls, and the types that it names.
@@ -101,7 +116,7 @@ package struct StoredReferences {
   package var namedObjects: Set<ObjectID> { objects.union(rowTypes).union(constants) }
 
   /// The same with the relations in FROM.
-  package var usedObjects: Set<ObjectID> { namedObjects.union(analyzer.references.map(\.id)) }
+  package var usedObjects: Set<ObjectID> { namedObjects.union(analyzer.names.relations.map(\.id)) }
 
   /// The functions that must exist before it can be defined, including those that inlined functions call.
   package var neededFunctions: Set<ObjectID> {
@@ -151,7 +166,7 @@ package struct StoredReferences {
     guard case .column(let relation, let index, _) = column.expression else { return origin }
     origin.isOwn = ownRows.contains(relation)
     // A view, and a table with child tables, are subqueries by now.
-    if let oid = analyzer.relations[relation] {
+    if let oid = analyzer.origins[relation].oid {
       let table = image.tables[ObjectID(rawValue: oid)].flatMap { $0.columns.indices.contains(index) ? $0 : nil }
       (origin.table, origin.attribute) = (oid, table?.attributeNumber(ofColumn: index + 1) ?? index + 1)
     }
@@ -177,8 +192,8 @@ package struct StoredReferences {
     for (location, relation) in names.rows where location >= 0 {
       let words = edit.words(at: location)
       let isRenamed =
-        ownRows.firstIndex(of: relation).map { rows[$0] != analyzer.aliases[relation] }
-        ?? (words.count > 2 && analyzer.relations[relation].flatMap { newName(ObjectID(rawValue: $0), later) } != nil)
+        ownRows.firstIndex(of: relation).map { rows[$0] != analyzer.origins[relation].alias }
+        ?? (words.count > 2 && analyzer.origins[relation].oid.flatMap { newName(ObjectID(rawValue: $0), later) } != nil)
       if isRenamed { edit.replace(location..<words[max(0, words.count - 2)].upperBound, with: name(ofRow: relation)) }
     }
     for (location, column) in names.columns where location >= 0 {
@@ -195,7 +210,7 @@ package struct StoredReferences {
       }
     }
     if qualifiesColumns { expandStars(in: later.image, &edit) }
-    for reference in analyzer.namedObjects {
+    for reference in analyzer.names.references {
       guard var new = newName(reference.id, later) else { continue }
       if !reference.hasAlias, let old = image.relation(reference.id) { new += " AS " + quoteIdentifier(old.name) }
       edit.replace(edit.name(at: reference.location), with: new)
@@ -226,7 +241,7 @@ package struct StoredReferences {
 
   private func alias(of relation: Int) -> String {
     let entries = analyzer.rangeTable.entries
-    return analyzer.aliases[relation] ?? (entries.indices.contains(relation) ? entries[relation].name : "")
+    return analyzer.origins[relation].alias ?? (entries.indices.contains(relation) ? entries[relation].name : "")
   }
 
   /// nil if the relation or function has kept its name.
@@ -252,8 +267,8 @@ extension Planner {
   ///
   /// - Parameter rows: the names by which it may know rows of the table.
   package func references(of text: String, on table: TableDefinition, rows: [String]) -> StoredReferences? {
-    let (analyzer, scope) = (Analyzer(planner: forStoredText, text: nil), Scope(parent: nil))
-    (analyzer.clause, analyzer.resolvedNames) = (.whereClause, ResolvedNames())
+    let (analyzer, scope) = (Analyzer(planner: forStoredText, text: nil, notesNames: true), Scope(parent: nil))
+    analyzer.clause = .whereClause
     let own = rows.map { analyzer.writes.addWritten(table, alias: $0, scope) }
     guard (try? analyzer.expressions.analyze(analyzer.parseExpression(text), scope)) != nil else { return nil }
     return StoredReferences(analyzer: analyzer, statement: StoredExpression.prefix + text, ownRows: own)
@@ -261,8 +276,7 @@ extension Planner {
 
   /// The same for a view.
   package func references(of view: ViewDefinition) -> StoredReferences? {
-    let analyzer = Analyzer(planner: forStoredText, text: nil)
-    analyzer.resolvedNames = ResolvedNames()
+    let analyzer = Analyzer(planner: forStoredText, text: nil, notesNames: true)
     guard case .select(let select)? = try? parse(view.query).first?.statement,
       (try? analyzer.analyzeQuery(select, parent: Scope(parent: nil))) != nil
     else { return nil }

@@ -13,7 +13,7 @@ struct TableUseCollector {
   static func uses(_ analyzer: Analyzer) -> [TableUse] {
     var collector = Self(analyzer.rangeTable, analyzer.planner.image)
     let access = analyzer.dependencies.access
-    for (entry, place) in analyzer.accessPlaces where place < access.count {
+    for (entry, origin) in analyzer.origins.all where origin.accessPlace ?? .max < access.count {
       if case .table(let table) = analyzer.rangeTable[entry].source { collector.uses[entry] = TableUse(table.id) }
     }
     for condition in analyzer.conditions { collector.add(condition, isAlternative: false) }

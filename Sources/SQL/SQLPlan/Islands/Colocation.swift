@@ -140,18 +140,3 @@ extension Rewriter {
     return drivers
   }
 }
-
-extension Select {
-  /// The conditions that all rows meet, and those of each left join by its table. nil if a join has another join on its right.
-  var joinConditions: (inner: [TypedExpression], left: [Int: [TypedExpression]])? {
-    var (inner, left) = (condition?.conjuncts ?? [], [Int: [TypedExpression]]())
-    var nodes = from
-    while let node = nodes.popLast() {
-      guard case .join(let kind, let before, let right, let condition) = node else { continue }
-      guard case .relation(let id) = right else { return nil }
-      if kind == .inner { inner += condition?.conjuncts ?? [] } else { left[id] = condition?.conjuncts ?? [] }
-      nodes.append(before)
-    }
-    return (inner, left)
-  }
-}

@@ -157,10 +157,6 @@ struct JoinLinks {
   }
 }
 
-extension FunctionSignature {
-  var isNativeEquality: Bool { name == "=" && isNativeComparison }
-}
-
 extension SQLType {
   /// Whether values of both types are stored in one form, and are equal by one rule that a list of keys can express.
   func comparesLike(_ other: SQLType) -> Bool {

@@ -11,11 +11,13 @@ struct CharacterSets: AnalyzerPart {
   private var literals: Literals { analyzer.literals }
 
   /// False in older stored expressions.
-  var areRevised: Bool { analyzer.expressionLevel ?? .max >= StoredGeneration.characterSets }
+  var areRevised: Bool { analyzer.context.expressionLevel ?? .max >= StoredGeneration.characterSets }
 
   /// An older program may not have kept its `collation_connection`.
   var connectionWidth: UInt8 {
-    if let program = planner.session.variables, program.collation == nil, analyzer.viewCollation == nil { return 0 }
+    if let program = planner.session.variables, program.collation == nil, analyzer.context.viewCollation == nil {
+      return 0
+    }
     return CharacterSetCalls(analyzer: analyzer).connection.width
   }
 
@@ -108,7 +110,7 @@ struct CharacterSets: AnalyzerPart {
     guard literals.isCoercible(value.unwrapped) else { return 0 }
     let isJSON = value.contains { if case .call(let call) = $0 { call.givesJSONText } else { false } }
     if isJSON { return 4 }
-    return value.unwrapped.literal.flatMap { analyzer.literalWidths[$0] } ?? connectionWidth
+    return value.unwrapped.literal.flatMap { analyzer.notes.literalWidths[$0] } ?? connectionWidth
   }
 
   /// A type with that width, for `MySQLValue.forVariable`.

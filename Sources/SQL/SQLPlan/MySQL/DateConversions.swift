@@ -17,7 +17,7 @@ struct DateConversions: AnalyzerPart {
   var implicitRules: DateRules {
     guard analyzer.hasRevisedDates else { return [] }
     let rounds =
-      analyzer.viewDepth > 0 || analyzer.expressionLevel != nil
+      analyzer.context.depth > 0 || analyzer.context.expressionLevel != nil
       ? analyzer.mysqlSettings.roundsTimes : analyzer.mysql?.contains(.roundsTimes) == true
     return [.revised, .firstInstant, rounds ? .rounding : [], analyzer.hasMySQLCalendar ? .commonYearZero : []]
   }
@@ -46,7 +46,7 @@ struct DateConversions: AnalyzerPart {
   func noted(_ arguments: [TypedExpression], of function: String) -> [TypedExpression] {
     let (text, others) = (arguments[0], Array(arguments.dropFirst().dropLast()))
     guard analyzer.checks.notedMode != nil, analyzer.hasRevisedDates, analyzer.checks.reach != .nothing,
-      analyzer.expressionLevel == nil, isInCondition, text.kind == .text,
+      analyzer.context.expressionLevel == nil, isInCondition, text.kind == .text,
       text.literal == nil, others.allSatisfy({ $0.literal != nil }), let given = arguments.last?.literal?.integerValue,
       !text.relations.contains(where: hasExpressionIndex)
     else { return arguments }

@@ -59,8 +59,8 @@ extension ExpressionAnalyzer {
     return try analyzer.inDialect([]) { () throws(SQLError) in
       if call.name[1] == "expression", !others.isEmpty {
         let level = UInt32(clamping: others.dropFirst(2).first?.literal?.integerValue ?? 0)
-        let outerLevel = exchange(&analyzer.expressionLevel, with: level)
-        defer { analyzer.expressionLevel = outerLevel }
+        let outerLevel = exchange(&analyzer.context.expressionLevel, with: level)
+        defer { analyzer.context.expressionLevel = outerLevel }
         let value = try analyze(call.arguments[0], scope)
         // DEFAULT NOW(6) reads the clock at its column's precision, and never rounds.
         let rules = DateCalls.isNow(call.arguments[0]) ? [] : dateConversions.implicitRules

@@ -26,6 +26,8 @@ struct ExpressionConditions: AnalyzerPart {
     var mode: MySQLMode = []
     /// The mode of a strict write or assignment; nil if the statement gets no notes.
     var notedMode: MySQLMode?
+    /// Set for an expression that the interpreter computes without a query.
+    var isProgramExpression = false
     var hasChecks = false
     /// Whether one of them can fail, or warns the handlers of a program.
     var hasExactChecks = false
@@ -53,11 +55,13 @@ struct ExpressionConditions: AnalyzerPart {
   }
 
   /// Whether it is an error or a warning.
-  var isChecked: Bool { isStrict || analyzer.isProgramExpression || analyzer.checks.mode.contains(.warns) && isInQuery }
+  var isChecked: Bool {
+    isStrict || analyzer.checks.isProgramExpression || analyzer.checks.mode.contains(.warns) && isInQuery
+  }
 
   /// Whether it gets at least a note.
   var isNoted: Bool {
-    guard analyzer.checks.notedMode != nil, analyzer.expressionLevel == nil else { return false }
+    guard analyzer.checks.notedMode != nil, analyzer.context.expressionLevel == nil else { return false }
     return analyzer.checks.reach == .onlyNotes || analyzer.checks.reach == .functionArguments && isInQuery
   }
 
@@ -65,7 +69,8 @@ struct ExpressionConditions: AnalyzerPart {
     switch analyzer.clause {
     case .select, .joinOn, .whereClause, .groupBy, .having, .orderBy, .aggregateArgument, .windowArgument,
       .windowDefinition:
-      ![.nothing, .onlyNotes, .outsideQueries].contains(analyzer.checks.reach) && analyzer.expressionLevel == nil
+      ![.nothing, .onlyNotes, .outsideQueries].contains(analyzer.checks.reach)
+        && analyzer.context.expressionLevel == nil
     default: false
     }
   }

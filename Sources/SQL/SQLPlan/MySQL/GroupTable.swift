@@ -32,7 +32,7 @@ struct GroupTable {
   var rounded: Query {
     var replacements: [TypedExpression: TypedExpression] = [:]
     for call in query.ownExpressions.flatMap(\.aggregates) where ["sum", "min", "max"].contains(call.signature.name) {
-      guard let shown = call.arguments.first.flatMap({ analyzer.shownArguments[$0] }) else { continue }
+      guard let shown = call.arguments.first.flatMap({ analyzer.notes.shownArguments[$0] }) else { continue }
       var rounding = call
       rounding.arguments = [shown]
       replacements[.aggregate(call)] = .aggregate(rounding)

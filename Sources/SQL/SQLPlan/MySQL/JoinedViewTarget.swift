@@ -13,13 +13,13 @@ struct JoinedViewTarget: AnalyzerPart {
   func target(_ id: Int, column: Int?, in from: inout [FromNode]) throws(SQLError) -> WriteTarget {
     let (entry, image) = (analyzer.rangeTable[id], planner.image)
     let refusal = SQLError(notUpdatable: entry.name, by: column == nil ? .delete : .update)
-    guard let access = analyzer.accessPlaces[id].map({ analyzer.dependencies.access[$0] }) else { throw refusal }
-    let outer = exchange(&analyzer.viewOwner, with: access.viewOwner)
-    defer { analyzer.viewOwner = outer }
+    guard let access = analyzer.origins[id].accessPlace.map({ analyzer.dependencies.access[$0] }) else { throw refusal }
+    let outer = exchange(&analyzer.context.viewOwner, with: access.viewOwner)
+    defer { analyzer.context.viewOwner = outer }
     if case .table(let table) = entry.source { return analyzer.writes.target(table, id) }
     guard let view = image.views[access.relation], let query = analyzer.query(ofRelation: id),
       query.commonTables.isEmpty,
-      let select = query.mergeableSelect, !analyzer.barriers.contains(id), image.triggers(of: view.id).isEmpty,
+      let select = query.mergeableSelect, !analyzer.origins[id].isBarrier, image.triggers(of: view.id).isEmpty,
       column != nil || query.ownRelations.count == 1
     else { throw refusal }
     guard image.properties(of: view.id).option("check_option") == nil, !from.flatMap(\.nullableRelations).contains(id)
@@ -58,7 +58,7 @@ struct JoinedViewTarget: AnalyzerPart {
       var column = old
       // Reading it still needs the privilege on the view.
       if old.access == nil, case .column(id, let index, _) = old.expression {
-        column.access = analyzer.accessPlaces[id].map { ($0, index + 1) }
+        column.access = analyzer.origins[id].accessPlace.map { ($0, index + 1) }
       }
       column.expression = merged(old.expression)
       return column

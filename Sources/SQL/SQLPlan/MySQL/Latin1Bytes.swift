@@ -57,7 +57,9 @@ struct Latin1Bytes: AnalyzerPart {
 
   private func isLatin1(_ value: TypedExpression) -> Bool {
     // The parser marks the literals of a session, but not those of views and programs.
-    if value.type == .unknown, value.type.collation == nil, analyzer.viewCollation != nil || analyzer.variables != nil {
+    if value.type == .unknown, value.type.collation == nil,
+      analyzer.context.viewCollation != nil || analyzer.routine.variables != nil
+    {
       return value.literal != nil && isLatin1(.text.with(collation: analyzer.literals.collation(of: value)))
     }
     return isLatin1(value.type) || analyzer.latin1Uses.areUnified && isOlder(value)
@@ -66,7 +68,7 @@ struct Latin1Bytes: AnalyzerPart {
   /// false within a stored expression, which keeps its results.
   private func isOlder(_ type: SQLType, declared: MySQLType? = nil) -> Bool {
     (declared?.collation?.name ?? type.folding?.name)?.hasPrefix("latin1") == true && !isLatin1(type) && isAvailable
-      && analyzer.expressionLevel == nil
+      && analyzer.context.expressionLevel == nil
   }
 
   private func isOlder(_ value: TypedExpression) -> Bool {

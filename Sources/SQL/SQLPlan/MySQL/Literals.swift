@@ -118,13 +118,15 @@ struct Literals: AnalyzerPart {
 
   /// Whether all texts in the value come from literals or numbers. False in older views and stored expressions.
   func isCoercible(_ value: TypedExpression) -> Bool {
-    guard analyzer.expressionLevel == nil || mixed.isRevised, analyzer.viewCollation != 0 else { return false }
+    guard analyzer.context.expressionLevel == nil || mixed.isRevised, analyzer.context.viewCollation != 0 else {
+      return false
+    }
     guard value.kind == .text else { return value.kind != .bytes && value.kind != .other || value.relations.isEmpty }
     switch value {
     case .column, .subquery:
       return source(of: value).map { $0.query.values(ofColumn: $0.index).allSatisfy(isCoercible) } ?? false
     case .collate: return false
-    case .parameter: return analyzer.variables == nil
+    case .parameter: return analyzer.routine.variables == nil
     case .call(let call) where call.isRoutine || call.declared?.collation != nil: return false
     case .call(let call) where call.givesJSONText: return true
     case .call(let call) where call.givesImplicitCollation && mixed.isRevised: return false
@@ -138,7 +140,7 @@ struct Literals: AnalyzerPart {
   /// Whether it is the literal NULL, or a subquery's column that shows it.
   func isUntypedNull(_ value: TypedExpression) -> Bool {
     guard value.type == .text else { return value.type == .unknown && value.isNullLiteral }
-    guard analyzer.viewCollation != 0, let (query, index) = source(of: value), case .select = query.body else {
+    guard analyzer.context.viewCollation != 0, let (query, index) = source(of: value), case .select = query.body else {
       return false
     }
     return query.columns[index].isUntypedNull
@@ -149,7 +151,9 @@ struct Literals: AnalyzerPart {
     guard case .column(let relation, let index, _) = value, analyzer.rangeTable.entries.indices.contains(relation)
     else { return nil }
     var query = analyzer.query(ofRelation: relation)
-    if case .commonTable(let id) = analyzer.rangeTable[relation].source { query = query ?? analyzer.firstTerms[id] }
+    if case .commonTable(let id) = analyzer.rangeTable[relation].source {
+      query = query ?? analyzer.commonTable(id)?.firstTerm
+    }
     return query.flatMap { index < $0.columns.count ? ($0, index) : nil }
   }
 }

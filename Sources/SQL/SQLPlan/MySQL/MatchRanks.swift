@@ -9,11 +9,11 @@ struct MatchRanks: AnalyzerPart {
   /// From this size on, a table's rows are not counted for each search. InnoDB always uses an estimate.
   private static let estimatedRows = 10_000
 
-  private var applies: Bool { analyzer.hasMatch && planner.image.featureLevel >= FeatureLevel.mysqlFunctions }
+  private var applies: Bool { analyzer.notes.hasMatch && planner.image.featureLevel >= FeatureLevel.mysqlFunctions }
 
   /// A call of MATCH. In WHERE and ON, `condition` decides later whether it needs its rank.
   func call(_ arguments: [TypedExpression]) throws(SQLError) -> TypedExpression {
-    analyzer.hasMatch = true
+    analyzer.notes.hasMatch = true
     let match = try typing.mysqlFunction("match", arguments)
     let isPlain =
       [.whereClause, .joinOn, .check, .generation].contains(analyzer.clause) || analyzer.isInOlderExpression
@@ -67,8 +67,8 @@ struct MatchRanks: AnalyzerPart {
       let table = origins.first?.table, origins.allSatisfy({ $0.table.id == table.id })
     else { return nil }
     // Only the rows that row security shows count, because the weights would give away the words of the others.
-    let outer = exchange(&analyzer.viewOwner, with: origins[0].viewOwner)
-    defer { analyzer.viewOwner = outer }
+    let outer = exchange(&analyzer.context.viewOwner, with: origins[0].viewOwner)
+    defer { analyzer.context.viewOwner = outer }
     guard let id = visibleRows(of: table), let rowCount = rowCount(table) else { return nil }
     let columns = origins.map { typing.retyped(analyzer.writes.column($0.index, of: id), .text) }
     let words = (try? typing.apply("_match_words", search, .text)) ?? search[0]
@@ -94,11 +94,11 @@ struct MatchRanks: AnalyzerPart {
   /// The table's column that a value shows, and the owner of the view whose policies apply to it.
   private func origin(_ value: TypedExpression) -> (table: TableDefinition, index: Int, viewOwner: ObjectID?)? {
     guard case .column(let relation, let index, _) = value.unwrapped else { return nil }
-    if let read = analyzer.securedReads[relation] { return (read.table, index, read.viewOwner) }
+    if let read = analyzer.origins[relation].securedRead { return (read.table, index, read.viewOwner) }
     guard case .table(let table) = analyzer.rangeTable[relation].source else {
       return analyzer.query(ofRelation: relation)?.mergedSelect?.targets.dropFirst(index).first.flatMap(origin)
     }
-    return (table, index, analyzer.viewOwner)
+    return (table, index, analyzer.context.viewOwner)
   }
 
   private func aggregate(_ name: String, _ arguments: [TypedExpression], of id: Int, where condition: TypedExpression?)

@@ -8,7 +8,7 @@ struct MixedCollations: AnalyzerPart {
   private var literals: Literals { analyzer.literals }
 
   /// Whether casts, variables and JSON_UNQUOTE have their own collations. False in older views and stored expressions.
-  var isRevised: Bool { analyzer.viewCollation != 0 && analyzer.follows(StoredGeneration.mysqlCalendar) }
+  var isRevised: Bool { analyzer.context.viewCollation != 0 && analyzer.follows(StoredGeneration.mysqlCalendar) }
 
   /// Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
   func collation(_ values: [TypedExpression], isCompared: Bool) throws(SQLError) -> TextCollation? {
@@ -113,7 +113,7 @@ struct MixedCollations: AnalyzerPart {
     case ("_introduced", 2):
       guard isRevised, let text = a[0].literal, let name = a[1].literal?.textValue else { return a[0] }
       let collation = try MySQLCollation.named(name)
-      analyzer.literalWidths[text] = collation.width
+      analyzer.notes.literalWidths[text] = collation.width
       return collation.order == literals.collation || a[0].type == .latin1Literal
         ? a[0] : .constant(text, .text.with(collation: collation.order))
     case ("json_unquote", 1) where isRevised, ("json_quote", 1) where isRevised && !a[0].kind.isNumber:
@@ -138,7 +138,7 @@ struct MixedCollations: AnalyzerPart {
     guard value.kind == .text, isRevised else { return value }
     if case .parameter = value, isVariable { return implicit(value, value.type.collation) }
     if !isVariable, analyzer.clause != .values, let text = value.literal {
-      analyzer.literalWidths[text] = 3
+      analyzer.notes.literalWidths[text] = 3
     }
     guard value.type == .unknown, value.type.collation == nil, !value.isNullLiteral,
       literals.collation.isLatin1 || literals.areBytes && !isVariable

@@ -115,7 +115,7 @@ struct MySQLAggregates: AnalyzerPart {
     guard case .aggregate(var call) = sum, !call.isDistinct, let full = typing.withHiddenDigits(call.arguments) else {
       return typing.retyped(try typing.converted(sum, to: .numeric), type)
     }
-    analyzer.shownArguments[full[0]] = call.arguments[0]
+    analyzer.notes.shownArguments[full[0]] = call.arguments[0]
     call.arguments = full
     return typing.shown(.aggregate(call), as: type)
   }

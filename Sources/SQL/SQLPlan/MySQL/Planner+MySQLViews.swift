@@ -44,7 +44,7 @@ extension Planner {
   package func isUpdatable(_ view: ViewDefinition, withOuterJoins: Bool = false) -> Bool {
     guard let (analyzer, id) = expanded(view) else { return false }
     func isUpdatable(_ id: Int) -> Bool {
-      guard let relation = analyzer.relations[id].map(ObjectID.init(rawValue:)) else { return false }
+      guard let relation = analyzer.origins[id].oid.map(ObjectID.init(rawValue:)) else { return false }
       guard image.views[relation] != nil else { return image.tables[relation] != nil }
       guard let from = analyzer.query(ofRelation: id)?.mergeableSelect?.from else { return false }
       return (withOuterJoins || from.allSatisfy(\.nullableRelations.isEmpty))
@@ -59,7 +59,7 @@ extension Planner {
     let analyzer = Analyzer(planner: checking, text: nil)
     analyzer.rangeTable.notNullMode = .strict
     guard let id = try? analyzer.addView(view, name: view.name, at: -1) else { return nil }
-    analyzer.relations[id] = view.id.rawValue
+    analyzer.origins[id].oid = view.id.rawValue
     return (analyzer, id)
   }
 }

@@ -39,14 +39,14 @@ struct QueryForms: AnalyzerPart {
 
   /// USER() and the like in a view or a default; nil for other functions. Elsewhere, the parser has put in their values.
   private func sessionValue(_ name: String) throws(SQLError) -> TypedExpression? {
-    guard analyzer.viewCollation != 0, analyzer.follows(StoredGeneration.mysqlViews) else { return nil }
+    guard analyzer.context.viewCollation != 0, analyzer.follows(StoredGeneration.mysqlViews) else { return nil }
     let parts: [TypedExpression]
     switch name {
     case "connection_id": return try typing.builtIn("pg_backend_pid")
     case "version": parts = [.text(mysqlServerVersion)]
     case "current_user":
-      let owner = analyzer.viewOwner ?? analyzer.outerViewOwner
-      let definer = analyzer.expressionLevel == nil ? owner.flatMap { planner.image.roles[$0] } : nil
+      let owner = analyzer.context.viewOwner ?? analyzer.context.outerViewOwner
+      let definer = analyzer.context.expressionLevel == nil ? owner.flatMap { planner.image.roles[$0] } : nil
       if let definer { analyzer.dependencies.registered[definer.id] = definer.name }
       let user = if let definer { TypedExpression.text(definer.name) } else { try typing.builtIn(name) }
       parts = [user, .text("@%")]
@@ -60,7 +60,7 @@ struct QueryForms: AnalyzerPart {
 
   private func defaultValue(of argument: Expression) throws(SQLError) -> TypedExpression {
     // A stored expression would change with the default.
-    guard analyzer.expressionLevel == nil, case .column = argument,
+    guard analyzer.context.expressionLevel == nil, case .column = argument,
       case let value = try expressions.analyze(argument, scope),
       let source = SelectedColumn(value, analyzer)
     else { throw unsupported("DEFAULT() in a table's definition, or of anything but a table's column,") }
@@ -114,7 +114,8 @@ struct QueryForms: AnalyzerPart {
   /// A number becomes a text in the connection's character set, so COLLATE must name one of its collations.
   func checkCollation(_ name: QualifiedName, of cast: FunctionCall) throws(SQLError) {
     let isStored =
-      planner.readsStoredText || analyzer.viewDepth > 0 || analyzer.expressionLevel != nil || analyzer.variables != nil
+      planner.readsStoredText || analyzer.context.depth > 0 || analyzer.context.expressionLevel != nil
+      || analyzer.routine.variables != nil
     guard !isStored, mysql?.contains(.latin1Client) == false, case .constant(.integer, _)? = cast.arguments.first,
       let collation = cast.castType?.collation ?? (try? MySQLCollation.named(name[0])),
       collation.characterSet == "latin1"

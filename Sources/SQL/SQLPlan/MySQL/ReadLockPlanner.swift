@@ -53,7 +53,7 @@ struct ReadLockPlanner {
 
   private var planner: Planner
   private let rangeTable: RangeTable
-  private let barriers: Set<Int>
+  private let origins: EntryOrigins
   /// The relation that an UPDATE or DELETE changes.
   private let target: Int?
   /// The table that an INSERT writes.
@@ -81,7 +81,7 @@ struct ReadLockPlanner {
   }
 
   private init(_ analyzer: Analyzer, locked: Set<Int>, target: Int?) {
-    (planner, rangeTable, barriers) = (analyzer.planner, analyzer.rangeTable, analyzer.barriers)
+    (planner, rangeTable, origins) = (analyzer.planner, analyzer.rangeTable, analyzer.origins)
     (self.locked, self.target) = (locked, target)
     planner.earlierRows = nil
   }
@@ -129,7 +129,7 @@ struct ReadLockPlanner {
       let found = lookup(id, own, loops)
       if case .subquery(let inner) = rangeTable[id].source {
         if locked.contains(id) { locked.formUnion(inner.ownRelations) }
-        let passed = own.filter { !$0.hasSubquery && ($0.isLeakproof || !barriers.contains(id)) }
+        let passed = own.filter { !$0.hasSubquery && ($0.isLeakproof || !origins[id].isBarrier) }
         try visit(inner, within: loops) { [width = rangeTable[id].columns.count] values in
           values.count == width ? passed.map { $0.substituting(id, values) } : []
         }

@@ -33,7 +33,7 @@ struct RepeatedSubqueries: AnalyzerPart {
     }
     let written = subquery.query
     subquery.query = correlated(written)
-    analyzer.writtenQueries[subquery.query] = written
+    analyzer.notes.writtenQueries[subquery.query] = written
     return .subquery(subquery)
   }
 

@@ -12,9 +12,9 @@ struct RowDefaults: AnalyzerPart {
   init(_ table: TableDefinition, _ analyzer: Analyzer) {
     (self.analyzer, self.table) = (analyzer, table)
     columns =
-      analyzer.rowDefaults[table.id]
+      analyzer.written.rowDefaults[table.id]
       ?? table.columns.indices.filter { analyzer.planner.hasRowDefault(table.columns[$0]) }
-    analyzer.rowDefaults[table.id] = columns
+    analyzer.written.rowDefaults[table.id] = columns
   }
 
   /// The default of one of `columns`.
@@ -44,9 +44,8 @@ struct RowDefaults: AnalyzerPart {
     }
     let scope = Scope(parent: nil)
     scope.items = [Scope.Item(name: table.name, columns: sources, visibleColumns: sources)]
-    let outer = (analyzer.text, analyzer.clause)
-    (analyzer.text, analyzer.clause) = (nil, .defaultValue)
-    defer { (analyzer.text, analyzer.clause) = outer }
+    let outer = analyzer.enterCatalogText(as: .defaultValue)
+    defer { analyzer.leave(outer) }
     return try analyzer.writes.fitted(expressions.analyze(stored.tree(), scope), to: index, of: seen, mysql ?? .strict)
   }
 

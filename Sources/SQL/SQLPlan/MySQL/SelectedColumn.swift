@@ -14,7 +14,7 @@ package struct SelectedColumn {
 
   init?(_ value: TypedExpression, _ analyzer: Analyzer) {
     guard case .column(let relation, let index, _) = value else { return nil }
-    var table = analyzer.relations[relation].flatMap { analyzer.planner.image.tables[ObjectID(rawValue: $0)] }
+    var table = analyzer.origins[relation].oid.flatMap { analyzer.planner.image.tables[ObjectID(rawValue: $0)] }
     if case .table(let own) = analyzer.rangeTable[relation].source { table = own }
     if let table, index < table.columns.count {
       self.init(index, of: table)

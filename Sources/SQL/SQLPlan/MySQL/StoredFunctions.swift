@@ -56,7 +56,7 @@ struct StoredFunctions: AnalyzerPart {
     // The anchor may be a view that calls the function.
     let column = try expressions.inStoredText { () throws(SQLError) in
       let own = planner.analyzer(within: function)
-      own.viewDepth = analyzer.viewDepth
+      own.context.depth = analyzer.context.depth
       defer { analyzer.dependencies.tables.merge(own.dependencies.tables) { $1 } }
       return try own.declaredColumns(of: anchor)[0]
     }

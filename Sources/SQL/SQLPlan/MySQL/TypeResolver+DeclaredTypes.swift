@@ -9,11 +9,11 @@ extension TypeResolver {
   func declaredType(of value: TypedExpression) -> MySQLType? {
     switch value {
     case .column(let relation, let index, _):
-      if case .table(let table) = analyzer.rangeTable[analyzer.proposedRows[relation] ?? relation].source {
+      if case .table(let table) = analyzer.rangeTable[analyzer.origins[relation].upsertedEntry ?? relation].source {
         return MySQLTable(table, planner.image).declared(index)
       }
       return analyzer.query(ofRelation: relation).flatMap { declaredType(ofColumn: index, in: $0) }
-    case .parameter(let number, _): return analyzer.variables?.declaredType(ofParameter: number, planner.image)
+    case .parameter(let number, _): return analyzer.routine.variables?.declaredType(ofParameter: number, planner.image)
     case .call(let call): return call.declared
     case .aggregate(let call): return resultType(of: call.signature, call.arguments, call.type)
     case .window(let call): return resultType(of: call.signature, call.arguments, call.type)
@@ -58,7 +58,7 @@ extension TypeResolver {
   func described(_ columns: [Query.Column], by type: (Int) -> MySQLType?) -> [Query.Column] {
     guard let mysql else { return columns }
     // Clients get the types of tables' columns from the catalog.
-    let mayBeAssigned = mysql.contains(.assigns) || analyzer.variables != nil
+    let mayBeAssigned = mysql.contains(.assigns) || analyzer.routine.variables != nil
     var columns = columns
     for index in columns.indices where columns[index].tableOID == 0 || mayBeAssigned {
       columns[index].mysqlType = type(index)?.encoded
@@ -217,7 +217,7 @@ extension Analyzer {
   func query(ofRelation id: Int) -> Query? {
     switch rangeTable[id].source {
     case .subquery(let query): query
-    case .commonTable(let table): commonQueries[table]
+    case .commonTable(let table): commonTable(table)?.query
     default: nil
     }
   }

@@ -55,7 +55,7 @@ extension TypeResolver {
         zip(branches, full).map { .init(condition: $0.condition, result: $1) }, otherwise: full.last, .numeric)
     case .aggregate(var call) where ["min", "max"].contains(call.signature.name):
       guard let full = withHiddenDigits(call.arguments) else { return nil }
-      analyzer.shownArguments[full[0]] = call.arguments[0]
+      analyzer.notes.shownArguments[full[0]] = call.arguments[0]
       (call.arguments, call.type) = (full, .numeric)
       return .aggregate(call)
     case .subquery(var subquery):

@@ -240,14 +240,14 @@ extension TypeResolver {
         try a[1].kind.isNumber ? number(unrounded(a[1])) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
       let width = characterSets.assignedWidth(of: a[1])
       let order = try value.kind == .text && mixed.isRevised ? mysqlCollation([a[1]])?.with(width: width) : nil
-      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base.with(collation: order) }
+      if !value.isNullLiteral { analyzer.variableUses.types[a[0]] = value.type.base.with(collation: order) }
       let type = value.type == .int8 && isUnsigned(value) ? .unsignedBigint : latin1.marked(value).type
       let arguments = [a[0], value] + type.literals + [.integer(Int(order?.oid ?? 0)), .integer(Int(width))]
       return variableDigits.scaled(sessionCall(name, arguments, value.type), like: a[1])
     case ("_variable", 2):
       analyzer.noteVariable(a[0].literal?.textValue ?? "", isAssigned: false)
       let type =
-        analyzer.variableTypes[a[0]]
+        analyzer.variableUses.types[a[0]]
         ?? (a[1].type == .unknown
           ? .text : isUnsigned(a[1]) && a[1].kind == .integer ? .unsignedBigint : a[1].type.wide)
       // The default collation would also apply beside a column of PostgreSQL's dialect.

@@ -329,7 +329,7 @@ extension TypeResolver {
     fit.takesLargeValues = stored == .unsignedBigint
     (fit.replaces, fit.isRevised) = (replacing, isRevised)
     if isRevised, analyzer.hasRevisedDates {
-      fit.setDateRules(mode, level: min(analyzer.expressionLevel ?? .max, planner.image.featureLevel))
+      fit.setDateRules(mode, level: min(analyzer.context.expressionLevel ?? .max, planner.image.featureLevel))
     }
     fit.meetsZeroInDate =
       isRevised && !fit.isStrict && mode.contains(.zeroInDate) && [.date, .datetime].contains(type.name)

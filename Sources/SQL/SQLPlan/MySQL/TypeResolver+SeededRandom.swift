@@ -6,7 +6,7 @@ extension TypeResolver {
     let isInUpsert =
       analyzer.clause == .updateSource && analyzer.dependencies.access.contains { $0.privileges.contains(.insert) }
     let runsForEachRow =
-      analyzer.clause == .defaultValue || analyzer.clause == .returning || analyzer.isStepwise || isInUpsert
+      analyzer.clause == .defaultValue || analyzer.clause == .returning || analyzer.steps.isStepwise || isInUpsert
     let isConstant =
       !seed.isVolatile && !seed.hasAggregate && QueryWalker.outerRelations(of: seed, analyzer.rangeTable).isEmpty
     if runsForEachRow, isConstant {

@@ -21,7 +21,7 @@ struct UUIDConversions: AnalyzerPart {
   private func standsForMySQLUUID(_ value: TypedExpression) -> Bool {
     guard mysql != nil, analyzer.hasMySQLOrders else { return false }
     if case .parameter = value.unwrapped { return planner.session.variables != nil }
-    return analyzer.expressionLevel != nil && typing.declaredType(of: value) == nil
+    return analyzer.context.expressionLevel != nil && typing.declaredType(of: value) == nil
   }
 
   /// The values in their `commonType`, if they have one.

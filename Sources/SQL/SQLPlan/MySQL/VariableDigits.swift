@@ -48,7 +48,7 @@ struct VariableDigits: AnalyzerPart {
 
   /// Which digits the results of a SELECT have depends on whether they pass through a table.
   func adjust(_ query: inout Query, _ select: inout Select, _ scope: Scope, sortsGroups: Bool) {
-    guard mysql != nil, analyzer.variableUses.assigns || !analyzer.shownArguments.isEmpty else { return }
+    guard mysql != nil, analyzer.variableUses.assigns || !analyzer.notes.shownArguments.isEmpty else { return }
     let table = sortsGroups ? nil : GroupTable(of: query, analyzer)
     query = table?.rounded ?? query
     if scope.parent?.parent?.parent == nil { query = showingAssignedDigits(query, hasGroupTable: table != nil) }

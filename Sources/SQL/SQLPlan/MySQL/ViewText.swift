@@ -100,8 +100,8 @@ struct ViewText {
     guard case .column(let id, let index, _) = column.expression,
       analyzer.rangeTable[id].columns.dropFirst(index).first?.name == column.name
     else { return nil }
-    if let alias = analyzer.aliases[id] { return [alias, column.name] }
-    let relation = analyzer.relations[id].flatMap { image.relation(ObjectID(rawValue: $0)) }
+    if let alias = analyzer.origins[id].alias { return [alias, column.name] }
+    let relation = analyzer.origins[id].oid.flatMap { image.relation(ObjectID(rawValue: $0)) }
     guard let relation, let schema = image.schemas[relation.schemaID] else {
       return analyzer.isOfSubquery(column) ? [analyzer.rangeTable[id].name, column.name] : nil
     }

@@ -8,7 +8,7 @@ struct VirtualColumns: AnalyzerPart {
 
   /// An indexed column keeps its stored value, which MariaDB's index has too.
   func inSession(_ column: Scope.Column) -> Scope.Column {
-    guard case .column(let relation, let index, let type) = column.expression, analyzer.expressionLevel == nil,
+    guard case .column(let relation, let index, let type) = column.expression, analyzer.context.expressionLevel == nil,
       case .table(let table) = analyzer.rangeTable[relation].source, index < table.columns.count,
       table.columns[index].isGenerated, let declared = typing.declaredType(of: column.expression), declared.isVirtual,
       !isIndexed(index, of: table),

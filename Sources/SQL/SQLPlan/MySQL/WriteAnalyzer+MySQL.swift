@@ -56,8 +56,8 @@ extension WriteAnalyzer {
 
   func declared(_ index: Int, of seen: MySQLTable) -> MySQLType? {
     guard analyzer.clause == .values else { return seen.declared(index) }
-    let types = analyzer.declaredTypes[seen.table.id] ?? seen.table.columns.indices.map(seen.declared)
-    analyzer.declaredTypes[seen.table.id] = types
+    let types = analyzer.written.declaredTypes[seen.table.id] ?? seen.table.columns.indices.map(seen.declared)
+    analyzer.written.declaredTypes[seen.table.id] = types
     return types[index]
   }
 
@@ -66,7 +66,8 @@ extension WriteAnalyzer {
     -> TypedExpression
   {
     let checked = try withinDeclared(value, index, table, mode?.contains(.strict) == false ? [] : .strict)
-    guard mode == nil || analyzer.hasFittedRows, MySQLTable(table, planner.image).declared(index)?.name == .enumeration
+    guard mode == nil || analyzer.written.hasFittedRows,
+      MySQLTable(table, planner.image).declared(index)?.name == .enumeration
     else { return checked }
     // Outside strict mode, an ENUM stores an invalid value as the empty label. COPY must read what it writes.
     let sql = "(CASE WHEN length(CAST($1 AS BLOB)) = 0 THEN '' ELSE $2 END)"
@@ -134,7 +135,9 @@ extension WriteAnalyzer {
       }
     }
     let written = items.lazy.compactMap { try? targetColumn($0.targets[0], table) }
-    if !VariableOrder(analyzer: analyzer).columns(written, value: { values[$0] }).isEmpty { analyzer.needsSteps = true }
+    if !VariableOrder(analyzer: analyzer).columns(written, value: { values[$0] }).isEmpty {
+      analyzer.steps.areNeeded = true
+    }
     return values
   }
 
@@ -158,10 +161,10 @@ extension WriteAnalyzer {
         : typing.call(
           "differs", [value, column(index, of: relation)], .bool, .inline("(($1 COLLATE BINARY) IS NOT $2)"))
     }
-    analyzer.updateTimes[table.id] = []
+    analyzer.written.updateTimes[table.id] = []
     for index in following {
       let now = try typing.converted(typing.builtIn("statement_timestamp"), to: table.columns[index].type)
-      analyzer.updateTimes[table.id]?.append((index, now))
+      analyzer.written.updateTimes[table.id]?.append((index, now))
       values[index] = .caseWhen(
         [.init(condition: .or(changes), result: now)], otherwise: column(index, of: relation), now.type)
     }

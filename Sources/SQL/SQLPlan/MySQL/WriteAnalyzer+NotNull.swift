@@ -37,7 +37,7 @@ extension WriteAnalyzer {
     guard let mode = mysql, column.needsValue, hasBeforeTrigger(.insert, table),
       try defaultValue(column).isNullLiteral
     else { return try defaultValue(index, of: table) }
-    if !mode.contains(.strict) { analyzer.omittedColumns.insert(index) }
+    if !mode.contains(.strict) { analyzer.written.omittedColumns.insert(index) }
     return .constant(.null, column.type)
   }
 
@@ -50,7 +50,7 @@ extension WriteAnalyzer {
     var replacements: [RowwisePlan.NullReplacement] = []
     for (index, column) in table.columns.enumerated() where column.needsValue {
       let now = try currentTime(for: index, of: seen)
-      let isOmitted = event == .insert && analyzer.omittedColumns.contains(index)
+      let isOmitted = event == .insert && analyzer.written.omittedColumns.contains(index)
       guard now != nil || isOmitted || mode.replacesNull,
         let value = try rowParameter(now ?? implicitDefault(index, seen))
       else { continue }
@@ -71,7 +71,7 @@ extension WriteAnalyzer {
 
   /// Whether a trigger of MySQL's dialect runs before one of the events.
   func hasBeforeTrigger(_ events: Trigger.Kind, _ table: TableDefinition) -> Bool {
-    planner.image.attachments[analyzer.baseTables[table.id] ?? table.id]?.contains {
+    planner.image.attachments[analyzer.written.baseTables[table.id] ?? table.id]?.contains {
       guard let trigger = $0.trigger, trigger.firing != "D", trigger.kind.contains(.before) else { return false }
       return !trigger.kind.isDisjoint(with: events) && planner.image.mysqlOrder(of: $0) != nil
     } ?? false

@@ -91,21 +91,6 @@ extension TypedExpression {
   }
 }
 
-extension RangeTable.SetFunction {
-  /// The same with other arguments: any that are not constants refer to another entry of FROM.
-  func mapArguments(_ body: (TypedExpression) -> TypedExpression) -> RangeTable.SetFunction {
-    var copy = self
-    switch kind {
-    case .series(let start, let stop, let step, let next):
-      copy.kind = .series(start: body(start), stop: body(stop), step: body(step), next: next)
-    case .elements(let array): copy.kind = .elements(body(array))
-    case .jsonElements(let document, let element): copy.kind = .jsonElements(body(document), element)
-    }
-    copy.isLateral = copy.arguments.contains { !$0.relations.isEmpty }
-    return copy
-  }
-}
-
 extension RangeTable {
   /// The functions of these relations.
   func setFunctions(_ relations: [Int]) -> [RangeTable.SetFunction] {

@@ -64,10 +64,10 @@ struct ArbiterInference {
   /// Reports the functions, types and literals of a conflict target to the `StoredBody` that is being resolved.
   private func noteNames(in expressions: [Expression]) throws(SQLError) {
     guard let found = analyzer.planner.bodyAnalyzers else { return }
-    let (other, scope) = (Analyzer(planner: analyzer.planner, text: analyzer.text), Scope(parent: nil))
+    let other = Analyzer(planner: analyzer.planner, text: analyzer.context.text, notesNames: true)
+    let scope = Scope(parent: nil)
     other.clause = .indexExpression
     _ = other.writes.addWritten(table, alias: nil, scope)
-    (other.resolvedNames, other.readLiterals) = (ResolvedNames(), [])
     for expression in expressions {
       if case .column = expression { continue }
       _ = try other.expressions.analyze(expression, scope)
@@ -119,7 +119,9 @@ struct ArbiterInference {
   }
 
   private func translated(_ expression: Expression, _ place: Planner.IndexPlace) throws(SQLError) -> String {
-    try analyzer.planner.indexExpression(expression, place, of: table, text: analyzer.text, allowsRoutines: true)
-      .storageExpression
+    try analyzer.planner.indexExpression(
+      expression, place, of: table, text: analyzer.context.text, allowsRoutines: true
+    )
+    .storageExpression
   }
 }

@@ -29,9 +29,9 @@ extension InsertPlanner {
       RangeTable.Entry(
         name: "excluded", columns: Array(analyzer.rangeTable[id].columns.prefix(table.columns.count)),
         source: .excluded))
-    analyzer.proposedRows[excluded] = id
+    analyzer.origins[excluded].upsertedEntry = id
     // The proposed row has the table's defaults.
-    if statement.mysql == nil { analyzer.accessPlaces[excluded] = analyzer.accessPlaces[id] }
+    if statement.mysql == nil { analyzer.origins[excluded].accessPlace = analyzer.origins[id].accessPlace }
     let columns = analyzer.scopeColumns(excluded)
     let updateScope = Scope(parent: nil)
     updateScope.items = scope.items

@@ -4,7 +4,7 @@ import SQLTypes
 
 // VALUES in the command of a rule, and in an INSERT that fires rules.
 extension InsertPlanner {
-  var joinsRuleRows: Bool { analyzer.variables?.joinsRuleRows == true }
+  var joinsRuleRows: Bool { analyzer.routine.variables?.joinsRuleRows == true }
 
   /// PostgreSQL computes a list of several rows as a whole. It computes these columns only where a rule reads them.
   var columnsOutsideOfList: [Int] {

@@ -30,7 +30,9 @@ struct InsertPlanner {
     table = if let known { known } else { try analyzer.writtenTable(statement.table) }
     isRowwise = known != nil
     var statement = statement
-    if analyzer.variables != nil, case .query(var select) = statement.source, case .values(let rows) = select.body {
+    if analyzer.routine.variables != nil, case .query(var select) = statement.source,
+      case .values(let rows) = select.body
+    {
       select.body = .values(rows.map { $0.flatMap(analyzer.expressions.spread) })
       statement.source = .query(select)
     }
@@ -309,7 +311,7 @@ struct InsertPlanner {
         body.targets[index] = try selected(body.targets[index], for: given[index], at: locations[index])
         query.columns[index].type = column.type
       }
-      if analyzer.isStepwise, !body.isGrouped, !body.hasWindows, query.orderBy.isEmpty {
+      if analyzer.steps.isStepwise, !body.isGrouped, !body.hasWindows, query.orderBy.isEmpty {
         body.targets = body.targets.map(\.rereadingSettings)
         if let condition = body.condition, let scan = ScanCondition(of: body.from, analyzer) {
           let late = scan.conjunctsOnChangedSettings(of: condition, writing: table.id)
@@ -335,7 +337,9 @@ struct InsertPlanner {
       slots.append(.source(source))
     }
     slots += query.columns.indices.dropFirst(width).map { .source($0) }
-    if slots.contains(where: \.mayUseSequence), query.usesSequence(analyzer.rangeTable) { analyzer.needsSteps = true }
+    if slots.contains(where: \.mayUseSequence), query.usesSequence(analyzer.rangeTable) {
+      analyzer.steps.areNeeded = true
+    }
     return .query(
       try LockPlanner(analyzer: analyzer).planWithReadLocks(
         query, locking: plain.locking.isEmpty ? select.locking : [], insertingInto: table.id

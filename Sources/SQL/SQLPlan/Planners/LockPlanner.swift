@@ -99,7 +99,7 @@ struct LockPlanner {
       select.condition = select.condition.map { TypedExpression.and([$0, isFree]) } ?? isFree
     case .subquery(var inner):
       guard let from = inner.plainSelect?.from,
-        inner.limit == nil && inner.offset == nil || analyzer.barriers.contains(id),
+        inner.limit == nil && inner.offset == nil || analyzer.origins[id].isBarrier,
         !rangeTable[id].isLateral
       else { return nil }
       let width = inner.columns.count

@@ -154,7 +154,7 @@ struct ModifyPlanner {
     (rows.postponesAllValues, rows.neededColumns) = (true, nil)
     defer { (rows.postponesAllValues, analyzer.frozenReads) = (false, frozenReads) }
     // Only a stepwise analysis continues the series of RAND(seed) from one row's query to the next.
-    if action.values.values.contains(where: \.drawsFromSeries) { analyzer.needsSteps = true }
+    if action.values.values.contains(where: \.drawsFromSeries) { analyzer.steps.areNeeded = true }
     guard var plan = try? rowwise() else { return [] }
     (plan.isStepwise, plan.reinsertsRows) = (true, false)
     return [plan]
@@ -245,7 +245,7 @@ struct ModifyPlanner {
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [target: .written(0)])
     var sets: [(column: Int, value: SQLText)] = []
     // Only a client's statement is repeated to get its warnings, not that of a trigger or function.
-    let mayProbe = image.featureLevel >= FeatureLevel.applications && analyzer.variables == nil
+    let mayProbe = image.featureLevel >= FeatureLevel.applications && analyzer.routine.variables == nil
     for (column, value) in values {
       let probes = mayProbe && action.values[column] != nil
       sets.append((column, try writer.expression(probes ? value.probingFits : value)))
@@ -328,7 +328,8 @@ struct ModifyPlanner {
   /// Whether a function or variable in WHERE sees the earlier writes, so that the search cannot apply LIMIT. MySQL tests rows between its writes
   /// unless it has to sort them.
   private var countsRowsLate: Bool {
-    guard analyzer.isStepwise, let condition, !cascadesToItself, !rows.target.isView, rows.target.named.id == table.id
+    guard analyzer.steps.isStepwise, let condition, !cascadesToItself, !rows.target.isView,
+      rows.target.named.id == table.id
     else { return false }
     if case .constant(.integer(...1), _)? = limit?.unwrapped { return false }
     if orderBy.isEmpty, !analyzer.changing.variables.isEmpty, condition.usesVariable { return true }

@@ -85,8 +85,8 @@ package struct Planner: Sendable {
       : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
   }
 
-  /// See `Analyzer.isTransient`.
-  var runsTransientText: Bool { bodyAnalyzers == nil && session.variables?.ruleOwner == nil }
+  /// That of a statement or of a routine's expression.
+  var purpose: Analyzer.Purpose { bodyAnalyzers == nil && session.variables?.ruleOwner == nil ? .transient : .stored }
 
   /// The same for a statement without parts.
   func analyzePlan(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
@@ -97,16 +97,18 @@ package struct Planner: Sendable {
     func attempt(byRow: Bool, isStepwise: Bool = false) throws(SQLError) -> AnalyzedStatement {
       earlierRows?.beginAnalysis()
       let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
-      (analyzer.isStepwise, analyzer.changing, analyzer.frozenReads) = (isStepwise, changing, frozenVariables)
-      defer { (needsSteps, variableUses) = (analyzer.needsSteps, analyzer.variableUses) }
-      analyzer.isTransient = runsTransientText
-      if bodyAnalyzers != nil { (analyzer.resolvedNames, analyzer.readLiterals) = (ResolvedNames(), []) }
+      (analyzer.steps.isStepwise, analyzer.changing, analyzer.frozenReads) = (isStepwise, changing, frozenVariables)
+      defer { (needsSteps, variableUses) = (analyzer.steps.areNeeded, analyzer.variableUses) }
+      analyzer.purpose = purpose
+      if bodyAnalyzers != nil { analyzer.resolvedNames = ResolvedNames() }
       let analyzed = try analyze(statement, analyzer, byRow: byRow)
       bodyAnalyzers?.all.append(analyzer)
       if analyzed.command == .insert, !analyzed.plan.insertsOneRow,
-        analyzed.dependencies.advancedSequences.contains(where: { !analyzer.readSequences.isDisjoint(with: [$0, nil]) })
+        analyzed.dependencies.advancedSequences.contains(where: {
+          !analyzer.steps.readSequences.isDisjoint(with: [$0, nil])
+        })
       {
-        analyzer.needsSteps = true
+        analyzer.steps.areNeeded = true
       }
       return analyzed
     }
@@ -154,7 +156,9 @@ package struct Planner: Sendable {
   {
     earlierRows?.beginAnalysis()
     let analyzer = Analyzer(planner: self, text: nil, parameterTypes: parameterTypes)
-    (analyzer.isStepwise, analyzer.changing) = (byRow, ChangingValues(variables: variables, appliesEverywhere: true))
+    (analyzer.steps.isStepwise, analyzer.changing) = (
+      byRow, ChangingValues(variables: variables, appliesEverywhere: true)
+    )
     // The reads are noted before the plan is made, which is not needed and may be impossible.
     _ = try? analyze(statement, analyzer, byRow: byRow)
     return analyzer.frozenReads
@@ -260,7 +264,7 @@ package struct Planner: Sendable {
     -> (AnalyzedStatement, [OutputColumn])
   {
     let analyzer = Analyzer(planner: self, text: text)
-    analyzer.isStepwise = isStepwise
+    analyzer.steps.isStepwise = isStepwise
     // COPY may set identity columns.
     var statement = InsertStatement(
       table: table, columns: columns.map { AssignmentTarget(column: $0) }, source: .defaultValues)

@@ -26,13 +26,13 @@ package struct RequiredAccess: Sendable, Hashable {
 extension Analyzer {
   /// Begins to record what the statement does with an entry of the range table.
   func guardAccess(to entry: Int, _ relation: ObjectID, _ privileges: Privileges) {
-    accessPlaces[entry] = dependencies.access.count
-    dependencies.access.append(RequiredAccess(relation: relation, viewOwner: viewOwner, privileges: privileges))
+    origins[entry].accessPlace = dependencies.access.count
+    dependencies.access.append(RequiredAccess(relation: relation, viewOwner: context.viewOwner, privileges: privileges))
   }
 
   /// - Parameter columns: indexes from 0.
   func require(_ privilege: Privileges, on entry: Int, columns: [Int] = []) {
-    guard let place = accessPlaces[entry] else { return }
+    guard let place = origins[entry].accessPlace else { return }
     let table = planner.image.tables[dependencies.access[place].relation]
     require(privilege, at: place, attributes: columns.map { table?.attributeNumber(ofColumn: $0 + 1) ?? $0 + 1 })
   }

@@ -75,7 +75,7 @@ extension ExpressionAnalyzer {
     // The catalog's texts name users' functions with their schemas. No later function may take a built-in one's place there.
     guard
       call.name.count > 1
-        || analyzer.viewDepth == analyzer.variableDepth
+        || analyzer.context.depth == analyzer.routine.depth
           && (!analyzer.readsStoredText || catalog.functions(named: call.name[0]).isEmpty)
     else { return nil }
     let known = routines(named: call.name).filter(\.isRoutine)
@@ -140,10 +140,10 @@ extension ExpressionAnalyzer {
   func noteCall(of function: FunctionDefinition, at location: SourceLocation) {
     analyzer.dependencies.called.insert(function.id)
     analyzer.noteName { $0.functions.insert(function.id) }
-    if analyzer.viewDepth == analyzer.variableDepth, analyzer.clause != .defaultValue, function.kind != "cast" {
+    if analyzer.context.depth == analyzer.routine.depth, analyzer.clause != .defaultValue, function.kind != "cast" {
       analyzer.dependencies.routineSchemas.insert(function.schemaID)
     }
-    if analyzer.isInOwnText { analyzer.routineReferences[location] = function.id }
+    analyzer.noteName { $0.routines[location] = function.id }
   }
 
   private func notUnique(_ call: FunctionCall, _ types: [SQLType]) -> SQLError {
@@ -297,15 +297,13 @@ extension ExpressionAnalyzer {
 
   /// Analyses text of the catalog, which sees no variables and has no positions.
   func inStoredText<Result>(_ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
-    guard analyzer.viewDepth < 32 else {
+    guard analyzer.context.depth < 32 else {
       throw failure(.invalidObjectDefinition, "infinite recursion detected in a policy, a view or a default")
     }
-    let outer = (analyzer.text, analyzer.clause, mysql, analyzer.viewDepth)
-    (analyzer.text, analyzer.clause, analyzer.mysql, analyzer.viewDepth) = (
-      nil, .whereClause, nil, analyzer.viewDepth + 1
-    )
-    defer { (analyzer.text, analyzer.clause, analyzer.mysql, analyzer.viewDepth) = outer }
-    return try body()
+    let outer = analyzer.enterCatalogText(as: .whereClause)
+    defer { analyzer.leave(outer) }
+    analyzer.context.depth += 1
+    return try analyzer.inDialect(nil, body)
   }
 
   /// The value of a call that returns one.
@@ -328,13 +326,13 @@ extension ExpressionAnalyzer {
     analyzer.dependencies.grants[function.id] = planner.image.grants[function.id] ?? []
     guard let body = function.bodyAsSQL, !function.isSecurityDefiner, function.settings.isEmpty,
       call.result.category != .pseudo, call.result.composite == nil,
-      analyzer.viewDepth < 4, !arguments.contains(where: { $0.isVolatile || $0.hasSubquery || $0.callsRoutine }),
+      analyzer.context.depth < 4, !arguments.contains(where: { $0.isVolatile || $0.hasSubquery || $0.callsRoutine }),
       planner.image.grants[function.id]?.contains(where: { $0.grantee == nil }) == true,
       let parsed = try? planner.parse(body), parsed.count == 1, let expression = parsed[0].statement.onlyExpression
     else { return nil }
-    let (before, outerGeneration) = (analyzer.dependencies.access, analyzer.formerGeneration)
-    analyzer.formerGeneration = outerGeneration ?? planner.image.formerGeneration(of: function)
-    defer { analyzer.formerGeneration = outerGeneration }
+    let (before, outerGeneration) = (analyzer.dependencies.access, analyzer.context.formerGeneration)
+    analyzer.context.formerGeneration = outerGeneration ?? planner.image.formerGeneration(of: function)
+    defer { analyzer.context.formerGeneration = outerGeneration }
     let collations = InlinedCollations(analyzer: analyzer, call: call)
     guard
       let value = try? with(
@@ -343,7 +341,7 @@ extension ExpressionAnalyzer {
         },
         named: function.inputs.map(\.name), label: function.name,
         { () throws(SQLError) in
-          analyzer.variables?.isBound = function.isBound
+          analyzer.routine.variables?.isBound = function.isBound
           return try inStoredText { () throws(SQLError) in
             let value = try analyze(expression, Scope(parent: nil))
             if domains.has(value, call.result) { return value }

@@ -49,7 +49,7 @@ extension RowwisePlanner {
   ) {
     analyzer.noteFormatReads(
       in: Query(Select(targets: actions.flatMap { $0.values.values }, from: from, condition: condition)))
-    guard conflictClause == nil, analyzer.isStepwise || analyzer.searchChangesSettings,
+    guard conflictClause == nil, analyzer.steps.isStepwise || analyzer.steps.searchChangesSettings,
       var finder = FrozenReadFinder(analyzer)
     else { return }
     let isMySQL = analyzer.mysql != nil
@@ -59,11 +59,11 @@ extension RowwisePlanner {
     let tests = ([condition].compactMap(\.self) + late + actions.compactMap(\.condition)).flatMap(\.conjuncts)
     // MySQL finds all rows before it sorts them.
     let testsFirst = isMySQL && isSorted && late.isEmpty
-    let targets = isMySQL || !analyzer.isStepwise ? values : []
+    let targets = isMySQL || !analyzer.steps.isStepwise ? values : []
     var query = Query(Select(targets: targets, from: from, condition: testsFirst ? nil : .all(tests)))
     (query.commonTables, query.limit) = (commonTables, limit)
     finder.target = target.relation
-    let feedsRoutines = analyzer.isStepwise || returning.values.contains(where: finder.callsRoutine)
+    let feedsRoutines = analyzer.steps.isStepwise || returning.values.contains(where: finder.callsRoutine)
     finder.visit(query, feedsRoutines: feedsRoutines, rereads: limit == nil)
 
     analyzer.frozenReads.searchCount += 1
@@ -110,7 +110,7 @@ extension RowwisePlanner {
 extension Analyzer {
   /// Shards and precomputed parameters convert values by the settings that the statement began with, whatever its `set_config` does.
   fileprivate func noteFormatReads(in query: @autoclosure () -> Query) {
-    guard searchChangesSettings, mysql == nil else { return }
+    guard steps.searchChangesSettings, mysql == nil else { return }
     var (walker, names) = (QueryWalker(rangeTable: rangeTable), Set<String>())
     walker.onExpression = { $0.visit(intoQueries: false) { names.formUnion($0.formatSettings) } }
     walker.walk(query())
@@ -120,14 +120,14 @@ extension Analyzer {
   /// For a SELECT statement.
   func noteFrozenReads(of query: Query) {
     noteFormatReads(in: query)
-    guard dependencies.runsRoutines || searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
+    guard dependencies.runsRoutines || steps.searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
     finder.visit(query, feedsRoutines: false, rereads: true)
   }
 
   /// For the source of an INSERT.
   func noteFrozenReads(of query: Query, insertedInto table: TableDefinition) {
     noteFormatReads(in: query)
-    guard isStepwise || searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
+    guard steps.isStepwise || steps.searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
     // MySQL finishes a SELECT from the written table before it inserts a row.
     var readsTarget = false
     var walker = QueryWalker(rangeTable: rangeTable)
@@ -135,7 +135,7 @@ extension Analyzer {
       if case .table(let read) = self.rangeTable[$0].source, read.id == table.id { readsTarget = true }
     }
     if mysql != nil, case .select = query.body { walker.walk(query) }
-    finder.visit(query, feedsRoutines: isStepwise && !readsTarget, rereads: true)
+    finder.visit(query, feedsRoutines: steps.isStepwise && !readsTarget, rereads: true)
   }
 }
 

@@ -28,8 +28,8 @@ extension Planner {
   /// - Parameter target: the type that it is converted to, by way of its text if there is no cast.
   package func expression(_ tree: Statement, as target: SQLType?) throws(SQLError) -> RoutineExpression? {
     let (analyzer, scope) = (Analyzer(planner: markingDomains, text: nil), Scope(parent: nil))
-    (analyzer.mysql, analyzer.isTransient) = (tree.mysqlMode, runsTransientText)
-    analyzer.isProgramExpression = true
+    (analyzer.mysql, analyzer.purpose) = (tree.mysqlMode, purpose)
+    analyzer.checks.isProgramExpression = true
     if case .select(let select) = tree { ExpressionConditions(analyzer: analyzer).begin(select) }
     var value: TypedExpression
     if case .update(let update) = tree, let whole = try analyzer.expressions.variable([Program.assignedName]),
@@ -49,12 +49,11 @@ extension Planner {
       // In `f() + @n`, the function may assign the variable.
       let changed = analyzer.variableUses.changed(by: analyzer.dependencies.called, in: image)
       if !changed.isEmpty {
-        (analyzer.changing.variables, analyzer.variableTypes) = (changed, [:])
+        (analyzer.changing.variables, analyzer.variableUses.types) = (changed, [:])
         value = try analyzer.expressions.analyze(expression, scope)
       }
     }
-    guard !value.hasSubquery, !analyzer.hasAggregates, !analyzer.hasWindows, analyzer.setReturningRelations.isEmpty
-    else { return nil }
+    guard !value.hasSubquery, analyzer.level == Analyzer.QueryLevel() else { return nil }
     let declaredType = analyzer.mysql == nil ? nil : analyzer.typing.assignedType(of: value)
     if analyzer.mysql != nil { value = SkippedOperands(analyzer: analyzer).guarded(analyzer.typing.unrounded(value)) }
     if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo,
@@ -202,8 +201,8 @@ extension Planner {
   {
     guard !text.isEmpty else { return ("", [], []) }
     let text = try resolvingLiterals(inExpression: text, on: table, rows: rows)
-    let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
-    (analyzer.clause, analyzer.resolvedNames) = (.whereClause, ResolvedNames())
+    let (analyzer, scope) = (Analyzer(planner: self, text: nil, notesNames: true), Scope(parent: nil))
+    analyzer.clause = .whereClause
     let own = rows.map { analyzer.writes.addWritten(table, alias: $0, scope) }
     let value = try analyzer.expressions.analyze(analyzer.parseExpression(text), scope)
     if !isValue {
@@ -220,7 +219,7 @@ extension Planner {
     return (
       String(try replacingNames(in: "SELECT " + text, analyzer, qualifiedName).dropFirst("SELECT ".count)),
       columns,
-      analyzer.dependencies.called.union(analyzer.references.map(\.id)).sorted()
+      analyzer.dependencies.called.union(analyzer.names.relations.map(\.id)).sorted()
     )
   }
 }

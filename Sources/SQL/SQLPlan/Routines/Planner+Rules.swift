@@ -16,24 +16,24 @@ extension Planner {
     if case .notify = statement { return (text, [], []) }
     var planner = self
     planner.session.variables = variables
-    let analyzer = Analyzer(planner: planner, text: nil)
+    let analyzer = Analyzer(planner: planner, text: nil, notesNames: true)
     let analyzed = try planner.analyze(statement, analyzer, byRow: true)
     if let name = statement.writtenRelation, let found = try analyzer.findRelation(name) {
       guard analyzed.columns.isEmpty else { throw analyzer.unsupported("RETURNING in a rule", hint: "Use a trigger.") }
-      analyzer.references.append(.init(id: ObjectID(rawValue: found.oid), location: name.location, hasAlias: true))
+      analyzer.resolvedNames?.relations.append(
+        .init(id: ObjectID(rawValue: found.oid), location: name.location, hasAlias: true))
     }
     let fields = Set(analyzer.dependencies.variables.compactMap { variables.places[$0].field })
     return (
       try replacingNames(in: text, analyzer, qualifiedName), fields.sorted().map { table.declaredColumns[$0].name },
-      analyzer.dependencies.called.union(analyzer.references.map(\.id)).sorted()
+      analyzer.dependencies.called.union(analyzer.names.relations.map(\.id)).sorted()
     )
   }
 
   /// The objects that the constants in a rule's statement name, as in `'orders'::regclass`.
   package func constants(inRuleStatement text: String, on table: TableDefinition, rows: [String]) -> Set<ObjectID> {
     let resolver = resolver(with: Self.variables(rows, of: table))
-    let analyzer = Analyzer(planner: resolver, text: nil)
-    analyzer.resolvedNames = ResolvedNames()
+    let analyzer = Analyzer(planner: resolver, text: nil, notesNames: true)
     try? resolver.analyzeAction(text, analyzer)
     return StoredReferences(analyzer: analyzer, statement: text, ownRows: []).constants
   }

@@ -56,7 +56,7 @@ package enum RuleRows {
 
   /// Adds the relation to the range table. As in PostgreSQL, only qualified names find its columns.
   static func add(to analyzer: Analyzer) -> (FromNode, [Scope.Item]) {
-    let fields = analyzer.variables?.types.first?.composite?.attributes ?? []
+    let fields = analyzer.routine.variables?.types.first?.composite?.attributes ?? []
     let columns = (fields + fields).enumerated().map {
       RangeTable.Column(name: "c\($0 + 1)", type: $1.type.withoutDomain)
     }

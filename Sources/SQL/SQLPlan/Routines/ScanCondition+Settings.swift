@@ -5,7 +5,9 @@ extension ScanCondition {
   /// The conjuncts that must be tested between the writes to a table, because its triggers or the statement's functions change a
   /// setting that they read. Other conditions on settings stay in the search, which would otherwise lock all tenants' rows.
   func conjunctsOnChangedSettings(of condition: TypedExpression, writing written: ObjectID) -> [TypedExpression] {
-    guard analyzer.isStepwise, analyzer.dependencies.readsSettings, !analyzer.searchChangesSettings else { return [] }
+    guard analyzer.steps.isStepwise, analyzer.dependencies.readsSettings, !analyzer.steps.searchChangesSettings else {
+      return []
+    }
     let bodies = bodiesBetweenRows(of: written)
     return condition.conjuncts.filter { conjunct in
       guard conjunct.relations.contains(relation), !isServedByIndex(conjunct) else { return false }

@@ -121,7 +121,7 @@ struct UserOperators: AnalyzerPart {
       return zip(lefts, rights).compactMap(function).first
     }
     guard let found = others.compactMap({ function(left, $0) }).first else { return false }
-    guard analyzer.isTransient, !left.isRowConstructor else {
+    guard analyzer.purpose == .transient, !left.isRowConstructor else {
       throw unsupported(
         "the user-defined operator \(found.name) in this kind of expression", at: location,
         hint: "Write each comparison as a \(found.name) b.")

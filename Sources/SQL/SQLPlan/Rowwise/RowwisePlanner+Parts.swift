@@ -111,8 +111,8 @@ extension RowwisePlanner {
     // The plan depends on their routines.
     _ = try ComputedValues(.all, of: table, analyzer)
     // Another analyzer: the statement needs no privilege to read what this returns.
-    let own = Analyzer(planner: analyzer.planner, text: analyzer.text)
-    own.hasFittedRows = if case .rows(.rows, _) = source { false } else { true }
+    let own = Analyzer(planner: analyzer.planner, text: analyzer.context.text)
+    own.written.hasFittedRows = if case .rows(.rows, _) = source { false } else { true }
     let plan = try InsertPlanner(statement, own, into: table).finish(.rows(slots: [])).0
     analyzer.dependencies.useFunctions(of: plan.checks)
     return plan
@@ -126,12 +126,12 @@ extension RowwisePlanner {
     var plan = RowwisePlan(
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
-    (plan.isHeir, plan.isStepwise, plan.tracksRows) = (isHeir, analyzer.isStepwise, tracksRows)
+    (plan.isHeir, plan.isStepwise, plan.tracksRows) = (isHeir, analyzer.steps.isStepwise, tracksRows)
     (plan.skipping, plan.watchesXmin) = (skipping, watchesXmin)
     plan.hasReadingCondition = ([table] + image.leaves(of: table.id)).contains {
       image.triggers(of: $0.id).contains { $0.conditionMayRead(in: image) }
     }
-    for (column, time) in analyzer.updateTimes[table.id] ?? [] {
+    for (column, time) in analyzer.written.updateTimes[table.id] ?? [] {
       if let value = try analyzer.writes.rowParameter(time) { plan.updateTimes.append((column, value)) }
     }
     let mayMove = reinsertsRows || neededColumns == nil && (image.isDivided(table) || table.partition != nil)

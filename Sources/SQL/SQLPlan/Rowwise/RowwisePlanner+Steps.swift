@@ -10,7 +10,7 @@ extension RowwisePlanner {
   func postpone(_ condition: TypedExpression, and more: [TypedExpression] = [], to action: inout Action)
     -> TypedExpression
   {
-    guard analyzer.isStepwise, callsVolatileRoutine(condition) || !more.isEmpty else { return condition }
+    guard analyzer.steps.isStepwise, callsVolatileRoutine(condition) || !more.isEmpty else { return condition }
     func isLate(_ conjunct: TypedExpression) -> Bool { callsVolatileRoutine(conjunct) || more.contains(conjunct) }
     if !more.isEmpty { findsHiddenRows = true }
     action.lateCondition = .all(condition.conjuncts.filter(isLate))
@@ -19,7 +19,7 @@ extension RowwisePlanner {
 
   /// The same for what `visible` has added. Views and policies are asked before the rest of the statement's condition.
   func postponeVisibility(_ condition: TypedExpression, to action: inout Action) -> TypedExpression {
-    guard analyzer.isStepwise, callsVolatileRoutine(condition) else { return condition }
+    guard analyzer.steps.isStepwise, callsVolatileRoutine(condition) else { return condition }
     let own = action.lateCondition
     let rest = postpone(condition, to: &action)
     if let own, let isVisible = action.lateCondition {
@@ -57,7 +57,7 @@ extension RowwisePlanner {
   private func isLate(_ value: TypedExpression) -> Bool {
     if findsHiddenRows || postponesAllValues { return true }
     guard conflictClause != nil else {
-      return analyzer.isStepwise && (callsVolatileRoutine(value) || readsSettings(value))
+      return analyzer.steps.isStepwise && (callsVolatileRoutine(value) || readsSettings(value))
     }
     var found = false
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
@@ -88,7 +88,7 @@ extension RowwisePlanner {
 
   /// For conditions, see `ScanCondition.conjunctsOnChangedSettings`.
   private func readsSettings(_ value: TypedExpression) -> Bool {
-    guard analyzer.dependencies.readsSettings, !analyzer.searchChangesSettings else { return false }
+    guard analyzer.dependencies.readsSettings, !analyzer.steps.searchChangesSettings else { return false }
     return calls(in: value).contains {
       $0.signature.name == "current_setting" || routines(reachedFrom: $0).contains(where: \.readsSettings)
     }

@@ -68,7 +68,7 @@ final class RowwisePlanner {
           try analyzer.writes.writeTarget(name, event)
         }
       scope.items = [target.item(alias)]
-      if let alias { analyzer.aliases[target.relation] = alias }
+      if let alias { analyzer.origins[target.relation].alias = alias }
       // RETURNING * follows MySQL's FIRST and AFTER.
       if analyzer.mysql != nil, target.named.id == target.table.id, !target.isView {
         scope.items[0].visibleColumns = MySQLTable(table, analyzer.planner.image).order.map { target.columns[$0] }
@@ -112,15 +112,15 @@ final class RowwisePlanner {
       actions.append(action)
     }
     let needsUnmatched = !merge.clauses.allSatisfy(\.isMatched)
-    if analyzer.isStepwise || hasRowTriggers { keepsSourceOrder = keepOrder(of: source) || needsUnmatched }
+    if analyzer.steps.isStepwise || hasRowTriggers { keepsSourceOrder = keepOrder(of: source) || needsUnmatched }
     // An inner join can index either side, so its rows are sorted afterwards.
-    let order = keepsSourceOrder && !needsUnmatched && !analyzer.isStepwise ? numberRows(of: source) : []
+    let order = keepsSourceOrder && !needsUnmatched && !analyzer.steps.isStepwise ? numberRows(of: source) : []
     // SQLite never changes the sides of a LEFT JOIN.
     let join = FromNode.join(
       needsUnmatched || keepsSourceOrder && order.isEmpty ? .left : .inner, source, .relation(target.relation),
       condition: match)
-    let early = analyzer.isStepwise ? volatileRoutines(in: .and([match] + actions.compactMap(\.condition))) : []
-    if !early.isEmpty { analyzer.searchChangesSettings = true }
+    let early = analyzer.steps.isStepwise ? volatileRoutines(in: .and([match] + actions.compactMap(\.condition))) : []
+    if !early.isEmpty { analyzer.steps.searchChangesSettings = true }
     var search = try search(actions, from: [join], where: nil, order: order)
     (search.isMerge, search.keepsSourceOrder, search.earlyRoutines) = (true, keepsSourceOrder, early)
     return try complete(.search(search), checksOldRows: true)
@@ -224,7 +224,7 @@ final class RowwisePlanner {
     return plan
   }
 
-  private var parameterCount: Int { analyzer.variables?.places.count ?? analyzer.parameterTypes.count }
+  private var parameterCount: Int { analyzer.routine.variables?.places.count ?? analyzer.parameterTypes.count }
 
   /// Also returns the proposed row, whose values follow the statement's parameters.
   private func conflictAction(_ assignments: [Assignment], _ condition: Expression?) throws(SQLError) -> (
@@ -342,7 +342,7 @@ final class RowwisePlanner {
     for (column, value) in try analyzer.writes.assignments(items, written, scope, generates: false) {
       action.values[column] = value
     }
-    if analyzer.isStepwise {
+    if analyzer.steps.isStepwise {
       action.orderedColumns = VariableOrder(analyzer: analyzer).columns(assigned) { action.values[$0] }
     }
     require(.update, assigned)
@@ -413,8 +413,8 @@ final class RowwisePlanner {
 
   func allowed(_ policies: [Policy], for commands: [String], isCheck: Bool = false) throws(SQLError) -> TypedExpression
   {
-    let outer = exchange(&analyzer.viewOwner, with: target.owner)
-    defer { analyzer.viewOwner = outer }
+    let outer = exchange(&analyzer.context.viewOwner, with: target.owner)
+    defer { analyzer.context.viewOwner = outer }
     return analyzer.typing.conjunction(
       try commands.map { (command) throws(SQLError) in
         try analyzer.condition(policies, for: command, isCheck: isCheck && command != "select", on: target.relation)

@@ -43,8 +43,8 @@ struct RulePlanner {
     search: (RowwisePlanner.Action) throws(SQLError) -> RowwisePlan.Search
   ) throws(SQLError) -> RulePlan {
     // A command gets all its rows at once.
-    let wasStepwise = exchange(&analyzer.isStepwise, with: false)
-    defer { analyzer.isStepwise = wasStepwise }
+    let wasStepwise = exchange(&analyzer.steps.isStepwise, with: false)
+    defer { analyzer.steps.isStepwise = wasStepwise }
     let tests = rows.target.conditions.map(\.test) + [condition ?? .constant(.boolean(true), .bool)]
     let readsTable =
       analyzer.mysql != nil || !analyzer.rangeTable.columns(in: tests, of: [rows.target.relation]).isEmpty
@@ -125,7 +125,7 @@ struct RulePlanner {
     var plan = RulePlan(volatileColumns: volatileColumns)
     // Most writes need not know what their rules read.
     let isNeeded =
-      needsRowNames || analyzer.variables?.joinsRuleRows == true || !volatileColumns.isEmpty
+      needsRowNames || analyzer.routine.variables?.joinsRuleRows == true || !volatileColumns.isEmpty
       || table.columns.contains(where: \.isGenerated)
     func mentions(in text: String) throws(SQLError) -> RowMentions {
       RowMentions(isNeeded ? try analyzer.planner.parse(text).map(\.statement) : [])

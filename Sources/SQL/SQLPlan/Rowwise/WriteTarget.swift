@@ -73,7 +73,7 @@ extension WriteAnalyzer {
         throw unsupported("ONLY on a partitioned table", at: name.location)
       }
       var target = target(table, analyzer.addTable(table, name: table.name))
-      (target.policies, target.owner) = (analyzer.policies(of: table), analyzer.viewOwner)
+      (target.policies, target.owner) = (analyzer.policies(of: table), analyzer.context.viewOwner)
       return target
     }
     analyzer.dependencies.views[view.id] = view
@@ -97,7 +97,7 @@ extension WriteAnalyzer {
       named.columns[place].name = view.columns[place].name
     }
     target.named = named
-    analyzer.baseTables[view.id] = target.table.id
+    analyzer.written.baseTables[view.id] = target.table.id
     return guarded(target)
   }
 
@@ -152,7 +152,7 @@ extension WriteAnalyzer {
   func guarded(_ given: WriteTarget) -> WriteTarget {
     var (target, attributes, place) = (given, [Int: Int](), analyzer.dependencies.access.count)
     analyzer.dependencies.access.append(
-      RequiredAccess(relation: target.named.id, viewOwner: analyzer.viewOwner, privileges: []))
+      RequiredAccess(relation: target.named.id, viewOwner: analyzer.context.viewOwner, privileges: []))
     for (index, base) in target.places.enumerated() {
       let attribute = target.named.attributeNumber(ofColumn: index + 1)
       target.columns[index].access = (place, attribute)
@@ -179,9 +179,9 @@ extension WriteAnalyzer {
     guard case .table(let name, let own) = item, case .relation(let base)? = try analyzer.findRelation(name),
       planner.image.rowType(of: base.id) != nil
     else { throw refusal }
-    let outer = exchange(&analyzer.viewOwner, with: analyzer.user(of: view))
-    let outermost = exchange(&analyzer.outerViewOwner, with: outer ?? analyzer.outerViewOwner)
-    defer { (analyzer.viewOwner, analyzer.outerViewOwner) = (outer, outermost) }
+    let outer = analyzer.context
+    defer { analyzer.context = outer }
+    analyzer.context.enterView(ownedBy: analyzer.user(of: view))
     try refuseHeirs(of: name, event, in: "a write through a view")
     var target = try writeTarget(name, event)
     (target.columns, target.named.declaredPositions) = (target.columns(in: select.mysql, planner.image), [])
@@ -199,8 +199,7 @@ extension WriteAnalyzer {
     let scope = Scope(parent: nil)
     scope.items = [target.item(alias?.name)]
     analyzer.mysql = select.mysql
-    let outerCollation = exchange(&analyzer.viewCollation, with: select.viewCollation)
-    defer { analyzer.viewCollation = outerCollation }
+    analyzer.context.viewCollation = select.viewCollation
     if let condition = core.condition {
       let test = try ExpressionConditions(analyzer: analyzer).viewCondition(condition, scope)
       target.conditions.append((view.name, try typing.coerceToBoolean(test, clause: "WHERE", at: -1), false))

@@ -194,18 +194,3 @@ extension FunctionSignature {
       implementation: other ?? implementation)
   }
 }
-
-extension SQLType {
-  /// False if different values can be equal, as 1.0 and 1.00 are.
-  var isEqualOnlyToItself: Bool {
-    equalityCollation == nil && groupingFunction == nil && sqliteColumnType != "REAL" && !holdsNames
-  }
-}
-
-extension Array where Element: Hashable {
-  /// The first of equal elements, in their order.
-  var withoutRepeats: [Element] {
-    var seen: Set<Element> = []
-    return filter { seen.insert($0).inserted }
-  }
-}

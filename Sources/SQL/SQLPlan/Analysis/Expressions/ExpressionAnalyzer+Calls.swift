@@ -58,7 +58,7 @@ extension ExpressionAnalyzer {
     if name == "currval" || name == "lastval" { noteReadSequence(arguments.first) }
     if name == "current_setting" { analyzer.dependencies.readsSettings = true }
     if name == "statement_timestamp" { analyzer.dependencies.readsStatementTime = true }
-    if name == "set_config" { analyzer.searchChangesSettings = true }
+    if name == "set_config" { analyzer.steps.searchChangesSettings = true }
     let letters = ExtensionLetters(analyzer: analyzer)
     if let value = try letters.value(of: call, arguments) { return value }
     let value = try plainCall(name, signatures, letters.flagged(arguments, of: call), call)
@@ -134,9 +134,9 @@ extension ExpressionAnalyzer {
   private func noteReadSequence(_ argument: TypedExpression?) {
     guard analyzer.mysql == nil, analyzer.clause == .select || analyzer.clause == .returning else { return }
     if let argument, case .constant(.integer(let oid), _)? = try? typing.coerce(argument, to: .regclass, .implicit) {
-      analyzer.readSequences.insert(ObjectID(rawValue: UInt32(truncatingIfNeeded: oid)))
+      analyzer.steps.readSequences.insert(ObjectID(rawValue: UInt32(truncatingIfNeeded: oid)))
     } else {
-      analyzer.readSequences.insert(nil)
+      analyzer.steps.readSequences.insert(nil)
     }
   }
 
@@ -176,21 +176,21 @@ extension ExpressionAnalyzer {
   private func addSetCall(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
     if call.name.last == "pg_partition_ancestors" {
       let id = try analyzer.partitionAncestors(call, scope)
-      analyzer.setReturningRelations.append(id)
+      analyzer.level.setReturningRelations.append(id)
       return .column(relation: id, index: 0, .regclass)
     }
     guard let function = try analyzer.setFunction(call, scope) else { return nil }
     // There is one entry for each depth of nesting: a call runs once for each row of the calls in its arguments.
     let used = function.arguments.reduce(into: Set<Int>()) { $0.formUnion($1.relations) }
-    let depth = analyzer.setReturningRelations.lastIndex(where: used.contains).map { $0 + 1 } ?? 0
-    if depth < analyzer.setReturningRelations.count {
-      return try beside(analyzer.setReturningRelations[depth], function, call)
+    let depth = analyzer.level.setReturningRelations.lastIndex(where: used.contains).map { $0 + 1 } ?? 0
+    if depth < analyzer.level.setReturningRelations.count {
+      return try beside(analyzer.level.setReturningRelations[depth], function, call)
     }
     let id = analyzer.rangeTable.add(
       RangeTable.Entry(
         name: call.name.last ?? "", columns: [RangeTable.Column(name: call.name.last ?? "", type: function.type)],
         source: .setFunction(function)))
-    analyzer.setReturningRelations.append(id)
+    analyzer.level.setReturningRelations.append(id)
     return .column(relation: id, index: 0, function.type)
   }
 
@@ -275,7 +275,7 @@ extension ExpressionAnalyzer {
       return try column(for: aggregate, of: owner, at: call.location)
     }
     guard outerClause.allowsAggregates else { throw failure(.groupingError, misplaced, at: call.location) }
-    analyzer.hasAggregates = true
+    analyzer.level.hasAggregates = true
     return aggregate
   }
 
@@ -332,7 +332,7 @@ extension ExpressionAnalyzer {
       throw failure(
         .windowingError, "window functions are not allowed in \(analyzer.clause.name)", at: call.location)
     }
-    analyzer.hasWindows = true
+    analyzer.level.hasWindows = true
     let definition = try resolveWindow(over, scope)
     let outerClause = analyzer.clause
     analyzer.clause = .windowDefinition

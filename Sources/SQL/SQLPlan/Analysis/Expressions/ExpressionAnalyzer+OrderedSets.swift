@@ -83,7 +83,7 @@ extension ExpressionAnalyzer {
       analyzer.clause = .filter
       filter = try typing.coerceToBoolean(analyze(written, scope), clause: "FILTER", at: location(written))
     }
-    analyzer.hasAggregates = true
+    analyzer.level.hasAggregates = true
     let element = value.type.paddedBase
     let type = fraction.type.isArray ? element.arrayType ?? .textArray : element
     let collation: [TypedExpression] = aggregateCollation(of: value).map { [.constant(.text($0), .text)] } ?? []

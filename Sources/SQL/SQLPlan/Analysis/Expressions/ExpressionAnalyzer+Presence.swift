@@ -19,7 +19,7 @@ extension ExpressionAnalyzer {
     func columns(of relation: Int) -> [TypedExpression] {
       entry.columns.enumerated().map { .column(relation: relation, index: $0, $1.type) }
     }
-    if entry.columns.last?.name == Self.markColumn || analyzer.unions.contains(id) { return columns(of: id).suffix(1) }
+    if entry.columns.last?.name == Self.markColumn || analyzer.origins[id].isUnion { return columns(of: id).suffix(1) }
     switch entry.source {
     case .table(let table): return table.columns.contains(where: \.isNotNull) ? [] : key(of: id, table)
     case .subquery(let query):

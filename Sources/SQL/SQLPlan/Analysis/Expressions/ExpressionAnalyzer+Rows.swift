@@ -19,7 +19,7 @@ extension ExpressionAnalyzer {
       value = typing.unless(
         typing.conjunction((fields + presenceMarks(of: item)).map { .isNull($0, isNegated: false) }), value)
     }
-    if item.fieldNames != nil { analyzer.fieldAliases[value] = item.columns.map(\.name) }
+    if item.fieldNames != nil { analyzer.notes.fieldAliases[value] = item.columns.map(\.name) }
     return value
   }
 

@@ -25,9 +25,9 @@ extension ExpressionAnalyzer {
       let version = typing.call("xmin", [sum], .xid, .inline("($1 & 4294967295)"))
       let isThere = item.mayBeMissing ? TypedExpression.isNull(key(of: id, table)[0], isNegated: true) : nil
       value = isThere.map { .caseWhen([.init(condition: $0, result: version)], otherwise: nil, .xid) } ?? version
-    case (.subquery(let query), Self.tableOIDColumn) where analyzer.unions.contains(id):
+    case (.subquery(let query), Self.tableOIDColumn) where analyzer.origins[id].isUnion:
       value = .column(relation: id, index: query.columns.count - 1, .oid)
-    case (.subquery, _) where analyzer.unions.contains(id):
+    case (.subquery, _) where analyzer.origins[id].isUnion:
       throw unsupported(
         "system column \"\(name)\" of a table from which others inherit", at: location, hint: "Write ONLY.")
     case (.table, _), (.virtual, _): throw unsupported("system column \"\(name)\"", at: location)

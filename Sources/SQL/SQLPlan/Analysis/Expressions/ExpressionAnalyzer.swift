@@ -34,7 +34,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
       if isStar { return try wholeRow(starItem(name, scope, at: location)) }
       let value = try column(name, scope, at: location).expression
       if analyzer.clause != .aggregateArgument {
-        analyzer.columnLocations[value] = analyzer.columnLocations[value] ?? location
+        analyzer.notes.columnLocations[value] = analyzer.notes.columnLocations[value] ?? location
       }
       return value
     case .constant(let constant, let location): return try constantValue(constant, at: location)
@@ -110,7 +110,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
       }
       return .constant(.text(numeric), .numeric)
     case .string(let text):
-      analyzer.literalLocations[text] = location
+      analyzer.notes.literalLocations[text] = location
       return .constant(.text(text), .unknown)
     case .bitString(let digits):
       try typing.requireLevel(FeatureLevel.textSearch, for: "a bit string", at: location)
@@ -120,7 +120,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
 
   private func parameter(_ number: Int, at location: SourceLocation) throws(SQLError) -> TypedExpression {
     if let value = try variable(["$\(number)"]) { return value }
-    guard analyzer.variables == nil, number >= 1, number <= 65535 else {
+    guard analyzer.routine.variables == nil, number >= 1, number <= 65535 else {
       throw failure(.undefinedParameter, "there is no parameter $\(number)", at: location)
     }
     while analyzer.parameterTypes.count < number { analyzer.parameterTypes.append(.unknown) }

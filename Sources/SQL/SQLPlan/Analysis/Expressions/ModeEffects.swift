@@ -12,7 +12,7 @@ struct ModeEffects: AnalyzerPart {
       case .binary(["="], let left?, let right, let location) = written, Self.isNull(left) || Self.isNull(right)
     else { return written }
     // Definitions are stored as text, so a transformed comparison would change its meaning in the next session.
-    guard analyzer.isTransient else {
+    guard analyzer.purpose == .transient else {
       throw unsupported("\"= NULL\" with transform_null_equals", at: location, hint: "Write IS NULL.")
     }
     return .isNull(Self.isNull(left) ? right : left, isNegated: false, location: location)
@@ -30,7 +30,7 @@ struct ModeEffects: AnalyzerPart {
     guard case .call(let call) = value else { return value }
     // What tablets store must not depend on a session.
     guard analyzer.modes.contains(.quotesAllIdentifiers), call.signature.implementation == .sqlite("pg_quote_ident"),
-      analyzer.formerGeneration == nil,
+      analyzer.context.formerGeneration == nil,
       ![.indexExpression, .indexPredicate, .generation, .check].contains(analyzer.clause)
     else { return value }
     let signature = FunctionSignature(

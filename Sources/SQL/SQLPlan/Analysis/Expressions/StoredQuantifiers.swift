@@ -10,7 +10,8 @@ struct StoredQuantifiers: AnalyzerPart {
     throws(SQLError) -> TypedExpression
   {
     let plain = TypedExpression.quantified(signature, isAll: isAll, value, array: array)
-    guard [.check, .indexExpression, .indexPredicate, .generation].contains(analyzer.clause), !analyzer.isForDisplay,
+    guard [.check, .indexExpression, .indexPredicate, .generation].contains(analyzer.clause),
+      analyzer.purpose != .display,
       value.type.category == .string, typing.hasNewestFunctions,
       LetterRules(analyzer: analyzer).isAvailable
     else { return plain }

@@ -38,7 +38,7 @@ struct ExtensionLetters: AnalyzerPart {
 
   /// Makes a definition print as it was written. The usual casts to `text` would choose the other overload in a restored dump.
   private func asWritten(_ value: TypedExpression) -> TypedExpression {
-    analyzer.isForDisplay ? typing.call(TypeResolver.rowFunction, [value], .text, .inline("($1)")) : value
+    analyzer.purpose == .display ? typing.call(TypeResolver.rowFunction, [value], .text, .inline("($1)")) : value
   }
 
   /// The arguments, with the flag `i` if they are for a regular expression on `citext`.
@@ -46,7 +46,7 @@ struct ExtensionLetters: AnalyzerPart {
     guard isOverloaded(call, for: arguments.prefix(2)), let count = Self.regexFunctions[call.name.last ?? ""] else {
       return arguments
     }
-    if analyzer.isForDisplay { return [asWritten(arguments[0])] + arguments.dropFirst() }
+    if analyzer.purpose == .display { return [asWritten(arguments[0])] + arguments.dropFirst() }
     if arguments.count == count { return arguments + [.text("i")] }
     guard arguments.count == count + 1, typing.canCoerce(arguments[count].type, .text, .implicit) else {
       return arguments

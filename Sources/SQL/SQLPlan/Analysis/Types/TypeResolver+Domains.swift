@@ -20,9 +20,8 @@ extension TypeResolver {
     let scope = Scope(parent: nil)
     let column = Scope.Column(name: "value", expression: value)
     scope.items.append(Scope.Item(name: "", schema: nil, columns: [column], visibleColumns: [column], hasName: false))
-    let outer = (analyzer.text, analyzer.clause)
-    (analyzer.text, analyzer.clause) = (nil, .check)
-    defer { (analyzer.text, analyzer.clause) = outer }
+    let outer = analyzer.enterCatalogText(as: .check)
+    defer { analyzer.leave(outer) }
     var arguments: [TypedExpression] = [
       value, .constant(.text(domain.name), .text), .constant(.boolean(domain.isNotNull), .bool),
     ]

@@ -12,7 +12,7 @@ extension TypeResolver {
   /// Whether the expression gets the revisions that the generation lacks.
   func hasFunctions(after generation: FunctionGeneration) -> Bool {
     planner.image.featureLevel >= FeatureLevel.revisedFunctions
-      && analyzer.formerGeneration.map { $0 > generation } != false
+      && analyzer.context.formerGeneration.map { $0 > generation } != false
   }
 
   /// The signature with its newest implementation.
@@ -133,9 +133,9 @@ extension ExpressionAnalyzer {
   func indexed(_ text: String, by index: IndexDefinition, on table: TableDefinition, _ scope: Scope) throws(SQLError)
     -> TypedExpression
   {
-    let outer = analyzer.formerGeneration
-    analyzer.formerGeneration = planner.keepingFunctions(of: index, on: table).formerGeneration
-    defer { analyzer.formerGeneration = outer }
+    let outer = analyzer.context.formerGeneration
+    analyzer.context.formerGeneration = planner.keepingFunctions(of: index, on: table).formerGeneration
+    defer { analyzer.context.formerGeneration = outer }
     return try inStoredText { () throws(SQLError) in try blanks.trimmed(analyze(analyzer.parseExpression(text), scope))
     }
   }

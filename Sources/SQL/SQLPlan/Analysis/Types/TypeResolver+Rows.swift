@@ -90,7 +90,7 @@ extension TypeResolver {
   /// The same with their names.
   func columns(of value: TypedExpression) -> [Scope.Column]? {
     guard let form = value.type.composite, let fields = fields(of: value) else { return nil }
-    return zip(analyzer.fieldAliases[value] ?? form.attributes.map(\.name), fields).map {
+    return zip(analyzer.notes.fieldAliases[value] ?? form.attributes.map(\.name), fields).map {
       Scope.Column(name: $0, expression: $1)
     }
   }

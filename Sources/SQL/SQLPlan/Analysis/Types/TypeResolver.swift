@@ -233,18 +233,18 @@ struct TypeResolver: AnalyzerPart {
   func foldLiteral(
     _ literal: String, to target: SQLType, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let location = analyzer.literalLocations[literal] ?? location
+    let location = analyzer.notes.literalLocations[literal] ?? location
     // The fields of an interval determine the meaning of a number without a unit.
     let read = target.oid == SQLType.interval.oid ? target : target.base
     if analyzer.isInOwnText, mysql == nil {
-      analyzer.readLiterals?.append(Analyzer.Literal(text: literal, type: read, location: location))
+      analyzer.resolvedNames?.literals.append(Analyzer.Literal(text: literal, type: read, location: location))
       if let clock = ClockLiteral(literal, as: read) { analyzer.dependencies.clockLiteral = clock }
     }
     if analyzer.resolvedNames != nil { noteObjects(in: literal, of: target) }
     if target.isRegistered, let name = try registeredConstant(literal, target, at: location) {
       if case .constant(.integer(let number), _) = name, let oid = UInt32(exactly: number), oid >= SQLType.firstUserOID
       {
-        if analyzer.viewDepth == 0 { analyzer.registeredTypes[oid] = target.base }
+        if analyzer.context.depth == 0 { analyzer.notes.registeredTypes[oid] = target.base }
       }
       if target.oid == SQLType.regclass.oid, case .constant(.integer(let oid), _) = name,
         let sequence = UInt32(exactly: oid).flatMap({ planner.image.sequences[ObjectID(rawValue: $0)] })

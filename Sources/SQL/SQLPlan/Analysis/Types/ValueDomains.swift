@@ -66,7 +66,7 @@ struct ValueDomains: AnalyzerPart {
       if case .array = subquery.kind { return array(of: type(at: 0, of: subquery.query)) }
       return subquery.kind == .scalar ? type(at: 0, of: subquery.query) : nil
     case .column(let relation, let index, _) where analyzer.rangeTable.entries.indices.contains(relation):
-      return column(index, of: analyzer.proposedRows[relation] ?? relation)
+      return column(index, of: analyzer.origins[relation].upsertedEntry ?? relation)
     default: return nil
     }
   }
@@ -98,13 +98,14 @@ struct ValueDomains: AnalyzerPart {
       return common(values(at: index, of: query).filter { $0 != .constant(.null, $0.type) })
     case .subquery(let query): return type(at: index, of: query)
     case .commonTable(let id):
-      return (analyzer.commonQueries[id] ?? analyzer.firstTerms[id]).map { type(at: index, of: $0) }
+      return analyzer.commonTable(id).flatMap { $0.query ?? $0.firstTerm }.map { type(at: index, of: $0) }
     case .setFunction(let function): return index == 0 ? rows(of: function) : nil
     case .lockstep(let functions): return functions.dropFirst(index).first.flatMap(rows)
     case .single(let values): return values.dropFirst(index).first.map(type)
     case .virtual(let rows) where rows.content == .given:
       return planner.givenRelations[rows.name]?.dropFirst(index).first?.declared
-        ?? analyzer.variables?.tables[rows.name].flatMap { planner.image.tables[$0] }?.columns.dropFirst(index).first?
+        ?? analyzer.routine.variables?.tables[rows.name].flatMap { planner.image.tables[$0] }?.columns.dropFirst(index)
+        .first?
         .type
     default: return nil
     }
@@ -146,7 +147,7 @@ struct ValueDomains: AnalyzerPart {
 
   /// Marks a value that enters or leaves a domain, if all are marked or that domain has an operator.
   func declaring(_ value: TypedExpression, as declared: SQLType) -> TypedExpression {
-    guard mysql == nil, areMarked || !planner.image.functions.isEmpty, !analyzer.isForDisplay,
+    guard mysql == nil, areMarked || !planner.image.functions.isEmpty, analyzer.purpose != .display,
       case let known = type(of: value),
       known.oid != declared.oid, needsMark(known) || needsMark(declared)
     else { return value }
@@ -221,7 +222,7 @@ struct ValueDomains: AnalyzerPart {
 
   /// The columns of a result, with their declared types if these are known. A routine's `record` variables need them.
   func declaring(_ columns: [Query.Column], by type: (Int) -> SQLType) -> [Query.Column] {
-    guard mysql == nil, planner.marksDomains || analyzer.variables != nil,
+    guard mysql == nil, planner.marksDomains || analyzer.routine.variables != nil,
       request(for: columns.map { .constant(.null, $0.type) })
     else { return columns }
     var columns = columns
@@ -231,7 +232,7 @@ struct ValueDomains: AnalyzerPart {
 
   /// A recursive term reads the domains of the first term. Other readers get only those that both terms have.
   func noting(_ recursive: CommonTableQuery) -> CommonTableQuery {
-    guard mysql == nil, !planner.image.types.isEmpty, var first = analyzer.firstTerms[recursive.id] else {
+    guard mysql == nil, !planner.image.types.isEmpty, var first = analyzer.commonTables[recursive.id].firstTerm else {
       return recursive
     }
     var before: [Query.Column]
@@ -239,7 +240,7 @@ struct ValueDomains: AnalyzerPart {
     repeat {
       before = first.columns
       for index in before.indices { first.columns[index].declared = type(at: index, of: recursive.query) }
-      analyzer.firstTerms[recursive.id] = first
+      analyzer.commonTables[recursive.id].firstTerm = first
     } while before != first.columns
     return recursive
   }

@@ -11,9 +11,8 @@ extension WriteAnalyzer {
     var values: [(column: Int, value: TypedExpression)] = []
     for (index, column) in table.columns.enumerated() where column.isGenerated {
       if planner.verbatim?.supplies(column, of: table) == true { continue }
-      let outer = (analyzer.text, analyzer.clause)
-      (analyzer.text, analyzer.clause) = (nil, .generation)
-      defer { (analyzer.text, analyzer.clause) = outer }
+      let outer = analyzer.enterCatalogText(as: .generation)
+      defer { analyzer.leave(outer) }
       let scope = Scope(parent: nil)
       let columns = Array(analyzer.scopeColumns(relation).prefix(table.columns.count))
       scope.items.append(Scope.Item(name: table.name, schema: nil, columns: columns, visibleColumns: columns))

@@ -1,9 +1,26 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
 /// Resolves what INSERT, UPDATE, DELETE and MERGE have beyond a query: the target, assignments, defaults and RETURNING.
 struct WriteAnalyzer: AnalyzerPart {
+  /// What is known about the tables that MySQL's statement writes.
+  struct State {
+    /// `RowDefaults.columns` by table.
+    var rowDefaults: [ObjectID: [Int]] = [:]
+    /// What `MySQLTable.declared` says for each column. Every value of an INSERT asks for it.
+    var declaredTypes: [ObjectID: [MySQLType?]] = [:]
+    /// By table: the columns with ON UPDATE CURRENT_TIMESTAMP that the statement does not assign, and their new value.
+    var updateTimes: [ObjectID: [(column: Int, value: TypedExpression)]] = [:]
+    /// By view: the table that the statement writes through it.
+    var baseTables: [ObjectID: ObjectID] = [:]
+    /// The NOT NULL columns without a default that INSERT leaves to its BEFORE triggers.
+    var omittedColumns: Set<Int> = []
+    /// Whether the rows to insert were stored before, or their statement has fitted them to their columns.
+    var hasFittedRows = false
+  }
+
   let analyzer: Analyzer
 
   /// The column index (from 0) of an assignment's target: 42703 if there is none.
@@ -32,9 +49,10 @@ struct WriteAnalyzer: AnalyzerPart {
       let null = TypedExpression.constant(.null, column.type.withoutDomain)
       return column.type.definition?.domain == nil ? null : try typing.coerce(null, to: column.type, .assignment)
     }
-    let outer = (analyzer.text, analyzer.clause, analyzer.randomSeries)
-    (analyzer.text, analyzer.clause, analyzer.randomSeries) = (nil, .defaultValue, (column.name, 0))
-    defer { (analyzer.text, analyzer.clause, analyzer.randomSeries) = outer }
+    let outer = analyzer.enterCatalogText(as: .defaultValue)
+    defer { analyzer.leave(outer) }
+    let outerSeries = exchange(&analyzer.randomSeries, with: (column.name, 0))
+    defer { analyzer.randomSeries = outerSeries }
     let expression = try analyzer.parseExpression(written)
     if expression.isRowDefault {
       throw unsupported("this use of the default of \"\(column.name)\", which reads other columns,")
@@ -95,7 +113,7 @@ struct WriteAnalyzer: AnalyzerPart {
   func addWritten(_ table: TableDefinition, alias: String?, _ scope: Scope) -> Int {
     let id = analyzer.addTable(table, name: table.name)
     analyzer.guardAccess(to: id, table.id, [])
-    if let alias { analyzer.aliases[id] = alias }
+    if let alias { analyzer.origins[id].alias = alias }
     let columns = analyzer.scopeColumns(id)
     let declared = table.inDeclaredOrder(columns)
     // RETURNING * follows MySQL's FIRST and AFTER.

@@ -111,25 +111,3 @@ extension InsertPlanner {
     return "\(clauses.joined(separator: "")) ON CONFLICT\(action)"
   }
 }
-
-extension WriteAnalyzer {
-  /// The column whose explicit values advance its counter. Internal statements and restores copy rows, and leave counters alone.
-  func autoIncrement(of table: TableDefinition, _ mode: MySQLMode?) -> (column: Int, sequence: SequenceDefinition)? {
-    let seen = MySQLTable(table, planner.image)
-    guard mode == nil else { return seen.autoIncrement }
-    return planner.session.ignoresPolicies || planner.verbatim != nil ? nil : seen.declaredAutoIncrement
-  }
-}
-
-extension Image {
-  /// Whether a row can be a duplicate although its value in this column is new.
-  func hasUniqueKey(without column: Int, on id: ObjectID) -> Bool {
-    indexes(of: id).contains { $0.isUnique && !$0.parts.contains { $0.column == column + 1 } }
-  }
-
-  /// Whether the table has several tablets, and no unique key keeps two of them from having the same value in this column.
-  package func missesDuplicates(in column: Int, of id: ObjectID) -> Bool {
-    guard let root = tables[id].map({ MySQLTable($0, self).table }), isDivided(root) else { return false }
-    return !indexes(of: root.id).contains { $0.isAlwaysUnique && $0.keyColumns == [column + 1] }
-  }
-}
