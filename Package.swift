@@ -549,7 +549,7 @@ let package = Package(
           [
             "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLValues", "PreparedStatements", "RowStreams",
             "SQLPlan", "SQLTree", "SQLTypes",
-            "SessionCore", "SessionModel", "Settings", "ShardClient",
+            "SessionCore", "SessionModel", "Settings", "ShardClient", "StorageModel",
           ], unoptimized),
 
         target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLTypes"]),
@@ -594,7 +594,7 @@ let package = Package(
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit", "MetadataWire", "OperationsWire",
             "PreparedStatements", "ProtocolOperations", "SQLPlan", "SQLRoutines", "SQLTypes", "SQLite", "SessionCore",
-            "Settings", "TableLocking",
+            "Settings", "ShardClient", "StorageModel", "TableLocking",
           ], unspecialized),
         target(
           "Maintenance",

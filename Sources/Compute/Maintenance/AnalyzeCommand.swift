@@ -84,6 +84,8 @@ struct AnalyzeCommand {
   }
 
   private func read(_ sql: String, _ values: [StoredValue], _ take: (RowBatch) -> Void) async throws(SQLError) {
+    let outerWatch = exchange(&session.state.scanWatch, with: .hidden)
+    defer { session.state.scanWatch = outerWatch }
     try await session.state.inScope { (scope) throws(SQLError) in
       // Others need not wait for a table until all tables are analysed.
       let mark = session.state.tableLocks.mark

@@ -155,7 +155,7 @@ struct LocalQuery {
     let groups = byShard.keys.sorted().compactMap { byShard[$0] }
     var meter =
       scope.cancellation.shardWork == nil
-      ? nil : RoundMeter(fragments.indices.map { fragments[$0].name(in: input($0)) })
+      ? nil : RoundMeter(fragments.indices.map { (fragments[$0].name(in: input($0)), fragments[$0].sql) })
     defer { meter?.end(in: scope) }
     let readers = try await reading.readers(groups.map { $0.map { fragments[$0] } }, at: snapshot, scope)
     defer { for reader in readers { reader.close() } }
@@ -272,11 +272,13 @@ struct LocalQuery {
 /// Measures the fetches of one round, for EXPLAIN ANALYZE.
 @LoopActor
 private struct RoundMeter {
-  private let names: [String]
+  private let fetches: [(name: String, sql: String)]
   private let start = Loop.now
   private var work: [Explanation.Work]
 
-  init(_ names: [String]) { (self.names, work) = (names, names.map { _ in Explanation.Work() }) }
+  init(_ fetches: [(name: String, sql: String)]) {
+    (self.fetches, work) = (fetches, fetches.map { _ in Explanation.Work() })
+  }
 
   private var microseconds: Int { Int(Loop.now - start) / 1000 }
 
@@ -288,7 +290,8 @@ private struct RoundMeter {
   }
 
   func end(in scope: StatementScope) {
-    for (name, var part) in zip(names, work) {
+    for ((name, sql), var part) in zip(fetches, work) {
+      scope.fragmentNames[sql] = name
       part.loops = 1
       if part.rows == 0 { (part.firstMicroseconds, part.lastMicroseconds) = (microseconds, microseconds) }
       scope.fragmentWork[name, default: Explanation.Work()].add(part)

@@ -82,6 +82,7 @@ package final class SessionState: CatalogUser {
   private var cachedInfo: SessionInfo? { didSet { contextVersion += 1 } }
   private var cachedFormats: ValueFormats?
   private var cachedShardSettings: ShardSession.Settings?
+  package var scanWatch = ScanWatch.counted { didSet { cachedShardSettings = nil } }
   private var cachedConversion = ConversionContext.standard
   /// The index of the catalog that it knows; nil if it is out of date.
   private var conversionIndex: UInt64?
@@ -303,7 +304,7 @@ extension SessionState {
         timeZone: info.timeZone, user: user,
         sessionUser: settings.role != nil || settings.isInFunction ? settings.sessionUser ?? "" : "",
         database: database,
-        formats: formats, workMemoryBytes: statementSettings.workMemoryBytes, epoch: epoch.number)
+        formats: formats, workMemoryBytes: statementSettings.workMemoryBytes, epoch: epoch.number, scanWatch: scanWatch)
     cachedShardSettings = shared
     var session = ShardSession(
       transactionTimeMicroseconds: transactionMicroseconds,

@@ -48,6 +48,8 @@ package final class StatementScope {
   package var frozenValues: FrozenValues?
   /// With `shardWork`: what each fragment of an input has done, by `Fragment.name`.
   package var fragmentWork: [String: Explanation.Work] = [:]
+  /// Those names, by the SQL that was sent.
+  package var fragmentNames: [String: String] = [:]
   package var abandonedLookups: Set<String> = []
   /// Those of MySQL's `RAND(seed)`, by the planner's names.
   package var randomSeries: [StoredValue: RandomSeries] = [:]

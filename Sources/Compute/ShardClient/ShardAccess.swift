@@ -84,6 +84,9 @@ package protocol ShardAccess: AnyObject {
   /// The sizes of tablets' files in bytes, of all shards whose leaders answer.
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]]
 
+  /// The scans that each storage node has counted; nil for a node that counts none. Nodes that do not answer are left out.
+  func scanCounts() async -> [NodeID: [(kind: ScanKind, count: UInt64)]?]
+
   /// The disk space of those replicas that answer soon.
   func diskSpaces(of replicas: [NodeID]) async -> [NodeID: DiskSpace]
 

@@ -289,6 +289,9 @@ final class StorageCall: ShardCall {
     }
     if let locks = response.unloggedLocks { contact.transactions[transaction]?.unloggedLocks = locks }
     for warning in response.warnings { request.session.noteError?(StorageMessages.error(warning)) }
+    for work in response.work {
+      request.session.settings.scanWatch.collector?.add(.init(wire: work, of: request.shardID))
+    }
     if response.isRefused { return acceptRefusal(response) }
     StorageMessages.add(response, to: &pending)
     if response.committedIndex != nil, request.commits {

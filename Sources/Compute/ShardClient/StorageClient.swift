@@ -340,6 +340,22 @@ package final class StorageClient: ShardAccess {
     return sizes
   }
 
+  package func scanCounts() async -> [NodeID: [(kind: ScanKind, count: UInt64)]?] {
+    let nodes = image().shards.values.filter { $0.mysql == nil }.flatMap(\.replicas)
+    let asking = nodes.map { node in
+      Task { @LoopActor in
+        try? await channel(to: node)?.unary(
+          StorageMethods.status, .with { ($0.onlySpace, $0.scans) = (true, true) },
+          timeoutMilliseconds: Self.transactionsMilliseconds)
+      }
+    }
+    var counts: [NodeID: [(kind: ScanKind, count: UInt64)]?] = [:]
+    for (node, task) in zip(nodes, asking) {
+      if let status = await task.value { counts[node] = .some(status.hasScans ? status.scans.values : nil) }
+    }
+    return counts
+  }
+
   package func rollback(_ transactionID: [UInt8], on shardID: ShardID) {
     let node = contacts[shardID]?.transactions[TransactionName(transactionID)]?.node ?? contacts[shardID]?.leader
     forget(transactionID, on: shardID)

@@ -26,8 +26,8 @@ struct ActivityTables {
     case "pg_stat_ssl", "pg_stat_gssapi": rows = await connections()
     case "pg_statio_user_tables", "pg_statio_all_tables", "pg_stat_xact_user_tables", "pg_stat_xact_all_tables":
       rows = session.image.tables.keys.sorted().compactMap { naming($0) }
-    case "pg_stat_user_indexes", "pg_stat_all_indexes", "pg_statio_user_indexes", "pg_statio_all_indexes":
-      rows = indexes()
+    case "pg_stat_user_indexes", "pg_stat_all_indexes": rows = indexes(await ScanTotals(session))
+    case "pg_statio_user_indexes", "pg_statio_all_indexes": rows = indexes(nil)
     case "pg_statio_user_sequences", "pg_statio_all_sequences":
       rows = session.image.sequences.keys.sorted().compactMap { naming($0) }
     case "pg_stat_replication_slots": rows = session.image.streams.sortedSlots.map { ["slot_name": .text($0.name)] }
@@ -46,11 +46,13 @@ struct ActivityTables {
     return ["relid": oid(id), "schemaname": .text(schema.name), "relname": .text(relation.name)]
   }
 
-  private func indexes() -> [Row] {
+  private func indexes(_ scans: ScanTotals?) -> [Row] {
     let image = session.image
     let stored = image.indexes.values.filter { image.tables[$0.tableID]?.partitioning == nil }
     return stored.sorted { $0.id < $1.id }.compactMap { index in
-      naming(index.tableID)?.merging(["indexrelid": oid(index.id), "indexrelname": .text(index.name)]) { $1 }
+      naming(index.tableID)?.merging([
+        "indexrelid": oid(index.id), "indexrelname": .text(index.name), "idx_scan": scans?.scans(of: index) ?? .null,
+      ]) { $1 }
     }
   }
 
@@ -159,7 +161,7 @@ struct ActivityTables {
 
   private func tables() async -> [Row] {
     let all = await session.host.activity.all(for: session, withStatements: true).map(\.activity.tables)
-    let image = session.image
+    let (scans, image) = (await ScanTotals(session), session.image)
     return image.tables.values.compactMap { table in
       guard let schema = image.schemas[table.schemaID] else { return nil }
       func sum(_ count: (NodeActivity.Table) -> UInt64) -> StoredValue {
@@ -171,6 +173,7 @@ struct ActivityTables {
         statistics?.isAutomatic == true ? "last_autoanalyze" : "last_analyze":
           statistics.map { .integer(Int64($0.timeMicroseconds)) } ?? .null,
         "relid": oid(table.id), "schemaname": .text(schema.name), "relname": .text(table.name),
+        "seq_scan": scans.sequentialScans(of: table.id), "idx_scan": scans.indexScans(of: table.id),
         "n_tup_ins": sum(\.inserted),
         "n_tup_upd": sum(\.updated), "n_tup_del": sum(\.deleted), "n_dead_tup": .integer(0),
       ]

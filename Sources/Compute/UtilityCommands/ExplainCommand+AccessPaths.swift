@@ -5,6 +5,7 @@ import SQLTypes
 import SessionCore
 import SessionModel
 import ShardClient
+import StorageModel
 
 /// EXPLAIN: how the tablets find rows, which only their engine knows.
 extension ExplainCommand {
@@ -14,11 +15,32 @@ extension ExplainCommand {
   /// The steps of SQLite's plan for the first fragment of each input.
   func accessPaths(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> [(fragment: Fragment, lines: [(text: String, isNested: Bool)])] {
+  ) async throws(SQLError) -> [(fragment: Fragment, lines: [TabletSteps.Line])] {
     let fragments = Self.samples(of: plan.covered(for: parameters)?.plan ?? plan, parameters, withLookups: false)
     return zip(fragments, try await steps(of: fragments, scope)).map {
-      ($0, $1.map { (named($0.text), $0.parent != 0) })
+      ($0, $1.map { TabletSteps.Line(named($0.text), isNested: $0.parent != 0) })
     }
+  }
+
+  /// A shard's figures, with the names of tables and indexes.
+  func runs(_ work: FragmentWork, _ scope: StatementScope) -> ShardRuns? {
+    guard let shard = work.shard else { return nil }
+    let lines = work.steps.map { step in
+      var line = TabletSteps.Line(named(step.text), isNested: step.isNested)
+      line.tablet = step.tablet
+      guard let rows = step.rows else { return line }
+      var actual = Explanation.Work()
+      (actual.loops, actual.rows) = (1, rows.kept)
+      (actual.firstMicroseconds, actual.lastMicroseconds) = (rows.firstNanoseconds / 1000, rows.lastNanoseconds / 1000)
+      (line.actual, line.readRows) = (actual, rows.read)
+      return line
+    }
+    let image = session.image
+    let tablets = work.tablets.compactMap { id in image.tablets[id].map { (id, $0.tableID) } }
+    var runs = ShardRuns(on: shard, sql: work.sql, TabletSteps(lines, tablets: tablets, image))
+    (runs.name, runs.writtenTablet) = (scope.fragmentNames[work.sql], work.isWrite ? work.tablets.first : nil)
+    (runs.count, runs.microseconds, runs.indexedRows) = (work.runs, work.nanoseconds / 1000, work.indexedRows)
+    return runs
   }
 
   /// The first fragment of each input.

@@ -9,6 +9,7 @@ import SQLTypes
 import SessionCore
 import SessionModel
 import Settings
+import StorageModel
 
 /// EXPLAIN.
 @LoopActor
@@ -51,13 +52,16 @@ struct ExplainCommand {
       return .rows(try await table(of: tree, analyzed, parameters, variant: option.value.text, scope))
     }
     var summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
-    var paths: [(fragment: Fragment, lines: [(text: String, isNested: Bool)])] = []
+    var paths: [(fragment: Fragment, lines: [TabletSteps.Line])] = []
     if case .query(let plan) = analyzed.plan { paths = try await accessPaths(plan, parameters, scope) }
-    for path in paths { findings.steps[path.fragment.sql] = TabletSteps(path.lines, of: path.fragment, session.image) }
+    for (fragment, lines) in paths {
+      let tablets = fragment.tablets.map { ($0.tabletID, $0.tableID) }
+      findings.steps[fragment.sql] = TabletSteps(lines, tablets: tablets, session.image)
+    }
     var costs: [(name: String, value: String)] = []
     if isAnalyze {
       let earlierRequests = scope.cancellation.requestCount
-      let work = try await measure(scope) { () throws(SQLError) in
+      let work = try await measure(scope, into: &findings) { () throws(SQLError) in
         guard case .createTableAs = inner else {
           let outcome = try await session.runner.run(explained, values, scope, .init(isLast: endsTransaction))
           return (outcome.rows, outcome.affected)
@@ -66,8 +70,6 @@ struct ExplainCommand {
         let tag = try await session.host.definitions.run(inner, definition, scope, in: session)
         return (nil, tag.split(separator: " ").last.flatMap { Int($0) } ?? 0)
       }
-      (findings.work, findings.fragmentWork) = (work, scope.fragmentWork)
-      findings.abandonedLookups = scope.abandonedLookups
       costs = [("Shard Requests", "\(scope.cancellation.requestCount - earlierRequests)")]
       if case .twoPhases(let shards)? = session.transaction?.machine.commit() {
         costs.append(("Shards in Two-Phase Commit", "\(shards.count)"))
@@ -137,11 +139,17 @@ struct ExplainCommand {
   }
 
   /// - Parameter run: returns the statement's rows, if it has any, and how many it has changed.
-  private func measure(_ scope: StatementScope, _ run: () async throws(SQLError) -> ((any BatchSource)?, Int))
+  private func measure(
+    _ scope: StatementScope, into findings: inout Explanation.Findings,
+    _ run: () async throws(SQLError) -> ((any BatchSource)?, Int)
+  )
     async throws(SQLError) -> Explanation.Work
   {
     let start = Loop.now
     scope.cancellation.shardWork = [:]
+    let collector = WorkCollector()
+    let outerWatch = exchange(&session.state.scanWatch, with: .measured(collector))
+    defer { session.state.scanWatch = outerWatch }
     var work = Explanation.Work()
     let elapsed = { Int(Loop.now - start) / 1000 }
     let (source, affected) = try await run()
@@ -154,6 +162,9 @@ struct ExplainCommand {
     if source == nil { work.rows = affected }
     (work.loops, work.lastMicroseconds) = (1, elapsed())
     if work.firstMicroseconds == 0 { work.firstMicroseconds = work.lastMicroseconds }
+    (findings.work, findings.fragmentWork) = (work, scope.fragmentWork)
+    findings.abandonedLookups = scope.abandonedLookups
+    findings.shardRuns = collector.take().compactMap { runs($0, scope) }
     return work
   }
 

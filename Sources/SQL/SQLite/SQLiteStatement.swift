@@ -44,6 +44,11 @@ package final class SQLiteStatement {
   /// Whether it does not change the database.
   package var isReadOnly: Bool { sqlite3_stmt_readonly(handle) != 0 }
 
+  /// How often it has gone to the next row while it built automatic indexes, since the last call.
+  package func takeAutomaticIndexSteps() -> Int {
+    Int(UInt32(bitPattern: sqlite3_stmt_status(handle, SQLITE_STMTSTATUS_AUTOINDEX, 1)))
+  }
+
   /// The name of a column, from 0.
   package func columnName(_ index: Int) -> String {
     sqlite3_column_name(handle, Int32(index)).map { String(cString: $0) } ?? ""

@@ -39,7 +39,7 @@ package final class SessionContext {
   package var randomState: UInt64?
 
   /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
-  var isBrief = false
+  package internal(set) var isBrief = false
 
   /// For functions that run SQL themselves. Only this connection's statements call them.
   unowned var connection: SQLiteDatabase?

@@ -8,28 +8,30 @@ package enum OptionalSQL {
 
   /// The SQL without the marked parts; nil if there are none.
   package static func removed(from sql: String) -> String? {
-    var result: [UInt8] = []
-    var isMarked = false
-    var hasParts = false
+    var (result, rest) = ([UInt8](), Array(sql.utf8)[...])
+    while let opening = rest.firstUnquoted(start) {
+      result += rest[..<opening.lowerBound]
+      rest = rest[(rest[opening.upperBound...].firstUnquoted(end)?.upperBound ?? rest.endIndex)...]
+    }
+    return rest.startIndex == 0 ? nil : String(decoding: result + rest, as: UTF8.self)
+  }
+}
+
+extension ArraySlice<UInt8> {
+  /// The first marker outside of SQL's literals and quoted names.
+  func firstUnquoted(_ marker: String) -> Range<Int>? {
+    let marker = Array(marker.utf8)
     var quote: UInt8?
-    let bytes = Array(sql.utf8)
-    var place = 0
-    while place < bytes.count {
-      let byte = bytes[place]
-      if quote == nil, byte == UInt8(ascii: "/"), bytes[place...].starts(with: (isMarked ? end : start).utf8) {
-        isMarked.toggle()
-        hasParts = true
-        place += start.utf8.count
-        continue
-      }
+    for place in indices {
+      let byte = self[place]
       if let open = quote {
         if byte == open { quote = nil }
       } else if byte == UInt8(ascii: "'") || byte == UInt8(ascii: "\"") {
         quote = byte
+      } else if byte == marker[0], self[place...].starts(with: marker) {
+        return place..<place + marker.count
       }
-      if !isMarked { result.append(byte) }
-      place += 1
     }
-    return hasParts ? String(decoding: result, as: UTF8.self) : nil
+    return nil
   }
 }

@@ -24,15 +24,15 @@ package struct PathChoice: Equatable {
 
   package init(standard: String, paths: [Path]) { (self.standard, self.paths) = (standard, paths) }
 
-  private static let start = Array("/*{*/".utf8)
-  private static let comment = Array("/*}".utf8)
+  private static let start = "/*{*/"
+  private static let comment = "/*}"
   private static let (backslash, star) = (UInt8(ascii: "\\"), UInt8(ascii: "*"))
   /// After a backslash, these stand for a star, which could end the comment, and for the end of a field.
   private static let (escapedStar, fieldEnd) = (UInt8(ascii: "s"), UInt8(ascii: ";"))
 
   /// The choice as a part of SQL. The standard text must not contain another choice.
   package var text: String {
-    var bytes = Self.start + standard.utf8 + Self.comment
+    var bytes = Array((Self.start + standard + Self.comment).utf8)
     for field in paths.flatMap({ [$0.test, $0.probe, $0.sql] }) {
       for byte in field.utf8 {
         if byte == Self.backslash || byte == Self.star { bytes.append(Self.backslash) }
@@ -47,7 +47,7 @@ package struct PathChoice: Equatable {
   package static func split(_ sql: String) -> (texts: [String], choices: [PathChoice]) {
     guard sql.utf8.contains(UInt8(ascii: "{")) else { return ([sql], []) }
     var (texts, choices, rest) = ([String](), [PathChoice](), Array(sql.utf8)[...])
-    while let opening = find(start, in: rest), let closing = find(comment, in: rest[opening.upperBound...]),
+    while let opening = rest.firstUnquoted(start), let closing = rest[opening.upperBound...].firstUnquoted(comment),
       let (paths, end) = paths(in: rest[closing.upperBound...])
     {
       texts.append(String(decoding: rest[..<opening.lowerBound], as: UTF8.self))
@@ -58,26 +58,9 @@ package struct PathChoice: Equatable {
     return (texts + [String(decoding: rest, as: UTF8.self)], choices)
   }
 
-  /// The SQL as an older node runs it.
-  package static func standardText(of sql: String) -> String {
-    let (texts, choices) = split(sql)
-    return zip(texts, choices.map(\.standard) + [""]).map(+).joined()
-  }
-
-  /// The first marker outside of literals and quoted names.
-  private static func find(_ marker: [UInt8], in bytes: ArraySlice<UInt8>) -> Range<Int>? {
-    var quote: UInt8?
-    for place in bytes.indices {
-      let byte = bytes[place]
-      if let open = quote {
-        if byte == open { quote = nil }
-      } else if byte == UInt8(ascii: "'") || byte == UInt8(ascii: "\"") {
-        quote = byte
-      } else if byte == marker[0], bytes[place...].starts(with: marker) {
-        return place..<place + marker.count
-      }
-    }
-    return nil
+  /// The SQL as an older node runs it, from the result of `split`.
+  package static func standardText(of parts: (texts: [String], choices: [PathChoice])) -> String {
+    zip(parts.texts, parts.choices.map(\.standard) + [""]).map(+).joined()
   }
 
   /// The paths of a comment, and the place behind its end; nil if it is damaged.

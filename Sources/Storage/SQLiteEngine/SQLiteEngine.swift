@@ -53,6 +53,7 @@ package final class SQLiteEngine: StorageEngine {
   let reserveBytes: Int
   let workers: WorkerPool
   let pool: ConnectionPool
+  package var scanCounters: ScanCounters { pool.scanCounters }
   let remover = FileRemover()
   let maker: TabletMaker
   private let tabletSizes = TabletSizes()

@@ -206,6 +206,8 @@ package protocol StorageEngine: AnyObject {
   func discard() async throws(SQLError)
   /// Sizes and counts, for operators.
   func statistics() async -> EngineStatistics
+  /// For the statistics views.
+  var scanCounters: ScanCounters { get }
   /// Rolls back all transactions, syncs the tablets and closes.
   func close() async
 }

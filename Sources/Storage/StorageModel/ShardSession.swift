@@ -14,12 +14,14 @@ package struct ShardSession: Sendable, Equatable {
     package let workMemoryBytes: Int
     /// The `LoopEpoch` in which the session acts; 0: none.
     package let epoch: UInt64
+    package let scanWatch: ScanWatch
 
     package init(
       timeZone: String, user: String, sessionUser: String = "", database: String,
       formats: ValueFormats = ValueFormats(),
-      workMemoryBytes: Int = 0, epoch: UInt64 = 0
+      workMemoryBytes: Int = 0, epoch: UInt64 = 0, scanWatch: ScanWatch = .counted
     ) {
+      self.scanWatch = scanWatch
       (self.timeZone, self.user, self.sessionUser, self.database) = (timeZone, user, sessionUser, database)
       (self.formats, self.workMemoryBytes, self.epoch) = (formats, workMemoryBytes, epoch)
     }
@@ -28,7 +30,7 @@ package struct ShardSession: Sendable, Equatable {
       left === right
         || left.timeZone == right.timeZone && left.user == right.user && left.sessionUser == right.sessionUser
           && left.database == right.database && left.workMemoryBytes == right.workMemoryBytes
-          && left.formats == right.formats && left.epoch == right.epoch
+          && left.formats == right.formats && left.epoch == right.epoch && left.scanWatch == right.scanWatch
     }
   }
 

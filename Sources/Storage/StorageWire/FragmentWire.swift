@@ -224,7 +224,8 @@ extension ShardSession {
       Settings(
         timeZone: wire.timeZone, user: wire.user, sessionUser: wire.sessionUser, database: wire.database,
         formats: formats,
-        workMemoryBytes: Int(clamping: wire.workMemoryBytes), epoch: wire.epoch))
+        workMemoryBytes: Int(clamping: wire.workMemoryBytes), epoch: wire.epoch,
+        scanWatch: ScanWatch(wire: wire.scanWatch)))
   }
 
   package var wire: Kunlog_Storage_V1_SessionContext {
@@ -234,6 +235,7 @@ extension ShardSession {
       $0.timeZone = settings.timeZone
       $0.user = settings.user
       $0.epoch = settings.epoch
+      $0.scanWatch = settings.scanWatch.wire
       $0.sessionUser = settings.sessionUser
       $0.workMemoryBytes = UInt64(clamping: settings.workMemoryBytes)
       $0.database = settings.database

@@ -47,6 +47,7 @@ package struct ShardResponse: Sendable, Equatable {
   package var isPrepared = false
   package var unloggedLocks: UnloggedLocks?
   package var warnings: [Kunlog_Storage_V1_SQLFailure] = []
+  package var work: [Kunlog_Storage_V1_FragmentWork] = []
 
   package init() {}
 
@@ -93,7 +94,7 @@ package struct ShardResponse: Sendable, Equatable {
     (isLast, allValues, term, appliedIndex) = (wire.isLast, Array(wire.allValues), wire.term, wire.appliedIndex)
     (takesFragments, isPrepared) = (wire.takesFragments, wire.isPrepared)
     unloggedLocks = UnloggedLocks(rawValue: wire.unloggedLocks.rawValue)
-    warnings = wire.warnings
+    (warnings, work) = (wire.warnings, wire.work)
   }
 
   package func write(to fields: inout FieldWriter) {
@@ -118,6 +119,7 @@ package struct ShardResponse: Sendable, Equatable {
     fields.flag(14, isPrepared)
     if let unloggedLocks { fields.integer(15, UInt64(unloggedLocks.rawValue)) }
     for warning in warnings { fields.message(16, encodeSmall(warning)) }
+    for part in work { fields.message(17, encodeSmall(part)) }
   }
 }
 

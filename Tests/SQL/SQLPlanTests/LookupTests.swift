@@ -8,7 +8,7 @@ import Testing
   private func pushdown(_ sql: String) throws -> String? {
     guard case .query(let plan) = try SampleCatalog.standard.analyze(sql).plan else { return nil }
     guard let sql = plan.pushdown?.sql(plan.relations.compactMap(\.tablets.first)) else { return nil }
-    return PathChoice.standardText(of: sql)
+    return PathChoice.standardText(of: PathChoice.split(sql))
   }
 
   @Test func aJoinByKeyReadsTheTabletItself() throws {

@@ -1,5 +1,7 @@
 import EventLoop
+import Metadata
 import SQLTypes
+import StorageEngine
 import TabletSQL
 import TestChance
 import Testing
@@ -50,6 +52,21 @@ import Testing
     #expect(try await chosen([("SELECT pg_int4_add(2147483647, 1)", "")]) == 0)
     #expect(try await chosen([("", "SELECT 1 FROM t1 INDEXED BY i7"), ("", "SELECT 5000")]) == 2)
     #expect(try await chosen([("", "SELECT pg_int4_add(2147483647, 1)"), ("", "SELECT 5000")]) == 2)
+  }
+
+  @Test func `A path is taken as soon as the tablet has its index`() async throws {
+    let fixture = EngineFixture()
+    try await fixture.open()
+    try await fixture.createAccounts(1, uniqueName: false)
+    let paths = [Path(test: "", probe: "SELECT 1 FROM t1 INDEXED BY i20002", sql: "1")]
+    let choice = "SELECT " + PathChoice(standard: "0", paths: paths).text
+    let optional = "SELECT 0 \(OptionalSQL.start) + 1 + (SELECT count(*) FROM t1 INDEXED BY i20002) \(OptionalSQL.end)"
+    for sql in [choice, optional] { #expect(try await fixture.readAlone(sql, [1]) == [[.integer(0)]]) }
+    fixture.index += 1
+    let creation = TabletChange.createIndex(TabletID(rawValue: 1), EngineFixture.accounts, EngineFixture.uniqueName)
+    try await fixture.engine.apply([.schema([creation], index: fixture.index)])
+    for sql in [choice, optional] { #expect(try await fixture.readAlone(sql, [1]) == [[.integer(1)]]) }
+    await fixture.finish()
   }
 
   @Test func `Each row of parameters gets its own path`() async throws {

@@ -90,13 +90,14 @@ extension Explanation {
 extension Explanation.Node {
   fileprivate var allProperties: [(name: String, value: String, isNumber: Bool)] {
     let own = properties.map { property in
-      switch property.value {
-      case .text(let value): (property.name, value, false)
-      case .number(let value): (property.name, String(value), true)
-      case .decimal(let value): (property.name, value, true)
+      if case .text(let text) = property.value {
+        (property.name, text, false)
+      } else {
+        (property.name, property.value.text, true)
       }
     }
     return [("Node Type", type, false)] + own + details.map { ($0.name, $0.value, false) }
+      + figures.map { ($0.name, $0.value.text, true) }
   }
 }
 

@@ -14,6 +14,8 @@ package struct Explanation: Sendable {
     var properties: [(name: String, value: Value)] = []
     /// Lines below the title in the text format, properties of the same names in JSON.
     var details: [(name: String, value: String)] = []
+    /// The same for numbers, which follow the details. The text format adds the unit.
+    var figures: [(name: String, value: Value, unit: String)] = []
     var children: [Node] = []
     /// nil: what its children expect together.
     var estimate: RowEstimate?
@@ -43,6 +45,8 @@ package struct Explanation: Sendable {
     package var work: Work?
     /// By `Fragment.name`.
     package var fragmentWork: [String: Work] = [:]
+    /// What the shards have measured.
+    package var shardRuns: [ShardRuns] = []
     /// The local SQL of the plans with lookups that gave way to ordinary ones.
     package var abandonedLookups: Set<String> = []
 
@@ -52,14 +56,27 @@ package struct Explanation: Sendable {
     case text(String)
     case number(Int)
     case decimal(String)
+
+    var text: String {
+      switch self {
+      case .text(let text), .decimal(let text): text
+      case .number(let number): String(number)
+      }
+    }
   }
 
   package var root: Node
 
   package init(_ statement: AnalyzedStatement, parameters: [StoredValue], _ findings: Findings = Findings()) {
-    root = Builder(parameters: parameters, findings: findings).node(statement)
+    let builder = Builder(parameters: parameters, findings: findings)
+    root = builder.node(statement)
     root.actual = findings.work
     root.addFigures(findings)
+    guard var others = builder.otherRequests() else { return }
+    var withoutCosts = findings
+    withoutCosts.showsCosts = false
+    others.addFigures(withoutCosts)
+    root.children.append(others)
   }
 
   /// The text format, line by line.
@@ -71,7 +88,7 @@ package struct Explanation: Sendable {
 
   private func append(_ node: Node, depth: Int, to lines: inout [String]) {
     lines.append(depth == 0 ? node.title : String(repeating: " ", count: depth * 6 - 4) + "->  " + node.title)
-    for detail in node.details {
+    for detail in node.details + node.figures.map({ ($0.name, $0.value.text + $0.unit) }) {
       lines.append(String(repeating: " ", count: depth * 6 + 2) + "\(detail.name): \(detail.value)")
     }
     for child in node.children { append(child, depth: depth + 1, to: &lines) }
@@ -115,15 +132,21 @@ extension Explanation.Node {
     if actual.sizeBytes > 0 { details.append(("Received", "\(actual.sizeBytes) bytes")) }
   }
 
-  private static func decimal(_ units: Int, places: Int) -> String {
+  static func decimal(_ units: Int, places: Int) -> String {
     let digits = String(repeating: "0", count: max(0, places + 1 - String(units).count)) + String(units)
     return "\(digits.dropLast(places)).\(digits.suffix(places))"
   }
 }
 
-private struct Builder {
-  let parameters: [StoredValue]
-  let findings: Explanation.Findings
+private final class Builder {
+  private let parameters: [StoredValue]
+  private let findings: Explanation.Findings
+  /// Those that no node shows yet.
+  private var shardRuns: [ShardRuns]
+
+  init(parameters: [StoredValue], findings: Explanation.Findings) {
+    (self.parameters, self.findings, shardRuns) = (parameters, findings, findings.shardRuns)
+  }
 
   func node(_ statement: AnalyzedStatement) -> Explanation.Node {
     var node = plan(of: statement)
@@ -178,11 +201,11 @@ private struct Builder {
     // Without parameter values, the plan is shown as if they pruned nothing.
     switch plan.bind(parameters) {
     case .pushdown(let fragment):
-      return Explanation.Node(
+      let node = Explanation.Node(
         title: "Remote Query on shard \(fragment.shardID)  (tier 1: whole statement)", type: "Remote Query",
         properties: [("Shard", .number(Int(fragment.shardID.rawValue))), ("Tier", .number(1))],
-        details: plan.relations.compactMap(partitions) + remoteSQL(fragment),
-        children: findings.steps[fragment.sql]?.nodes(plan.relations, plan.estimate, parameters: parameters) ?? [])
+        details: plan.relations.compactMap(partitions) + remoteSQL(fragment.sql))
+      return withSteps(node, of: fragment, plan.relations, plan.estimate)
     case .merge(let fragments, let merge):
       let type = merge.order.isEmpty ? "Append" : "Merge Append"
       var node = Explanation.Node(
@@ -233,15 +256,14 @@ private struct Builder {
     switch (input.source, input.origin) {
     case (.fragments(let fragments), let origin?):
       let relations = origin.placement.relations.map { plan.relations[$0] }
-      var node = Explanation.Node(
+      // With keys or a limit, its shards take other steps than they have explained.
+      let isNarrowed = !input.narrowing.links.isEmpty || input.narrowing.prefix != nil
+      let node = Explanation.Node(
         title: "Remote Scan on \(relations.map(\.name).joined(separator: ", ")) as \(input.table)", type: "Remote Scan",
         properties: [("Relation Name", .text(relations[0].name)), ("Alias", .text(input.table))],
         details: relations.compactMap(partitions) + narrowing(input.narrowing) + globalIndexes(input.entrySources),
-        children: scans(fragments, relations, input.estimate, input: input.table), estimate: input.estimate)
-      // With keys or a limit, its shards take other steps.
-      if !input.narrowing.links.isEmpty || input.narrowing.prefix != nil, !node.children.isEmpty {
-        node.children[0].children = []
-      }
+        children: scans(fragments, relations, input.estimate, input: input.table, isNarrowed: isNarrowed),
+        estimate: input.estimate)
       return withTotals(node)
     case (.virtual(let relation, _, _), _) where relation.content == .given:
       return Explanation.Node(
@@ -286,28 +308,67 @@ private struct Builder {
 
   private func scans(
     _ fragments: [Fragment], _ relations: [RelationAccess], _ estimate: RowEstimate, verb: String = "Scan",
-    input: String? = nil
+    input: String? = nil, isNarrowed: Bool = false
   ) -> [Explanation.Node] {
     fragments.map { fragment in
       let names = zip(relations, fragment.tablets).map { access, tablet in
         access.tablets.firstIndex { $0.tabletID == tablet.tabletID }.map { access.tabletNames[$0] } ?? access.name
       }
-      return Explanation.Node(
+      let (part, name) = (estimate.part(of: fragments.count), input.map(fragment.name))
+      let node = Explanation.Node(
         title: "Remote \(verb) on \(names.joined(separator: ", "))  (shard \(fragment.shardID))",
         type: "Remote \(verb)",
         properties: [("Relation Name", .text(names[0])), ("Shard", .number(Int(fragment.shardID.rawValue)))],
-        details: remoteSQL(fragment),
-        children: findings.steps[fragment.sql]?.nodes(
-          relations, estimate.part(of: fragments.count), parameters: parameters) ?? [],
-        estimate: estimate.part(of: fragments.count),
-        actual: findings.work == nil
-          ? nil : input.map { findings.fragmentWork[fragment.name(in: $0)] ?? Explanation.Work() })
+        details: remoteSQL(fragment.sql), estimate: part,
+        actual: findings.work == nil ? nil : name.map { findings.fragmentWork[$0] ?? Explanation.Work() })
+      return withSteps(node, of: fragment, relations, part, name: name, isNarrowed: isNarrowed, isWrite: verb != "Scan")
     }
   }
 
-  private func remoteSQL(_ fragment: Fragment) -> [(name: String, value: String)] {
-    let sql = PathChoice.standardText(of: fragment.sql)
-    let count = PathChoice.split(fragment.sql).choices.flatMap(\.paths).count { !$0.probe.isEmpty }
+  /// Adds the steps that the fragment's shard has measured, or else those that it has explained.
+  ///
+  /// - Parameter name: its `Fragment.name`, if it belongs to an input.
+  private func withSteps(
+    _ node: Explanation.Node, of fragment: Fragment, _ relations: [RelationAccess], _ estimate: RowEstimate,
+    name: String? = nil, isNarrowed: Bool = false, isWrite: Bool = false
+  ) -> Explanation.Node {
+    // A write is sent with further clauses if foreign keys or global indexes need its rows.
+    let runs = takeRuns {
+      isWrite
+        ? $0.writtenTablet == fragment.tablets.first?.tabletID && $0.shard == fragment.shardID
+        : $0.sql == fragment.sql || name != nil && $0.name == name
+    }
+    var node = node.with(runs, showsTimes: findings.showsTimes)
+    node.children = runs.flatMap { $0.steps.nodes(relations, estimate, parameters: parameters) }
+    if node.children.isEmpty, !isNarrowed {
+      node.children = findings.steps[fragment.sql]?.nodes(relations, estimate, parameters: parameters) ?? []
+    }
+    return node
+  }
+
+  private func takeRuns(where isWanted: (ShardRuns) -> Bool) -> [ShardRuns] {
+    defer { shardRuns.removeAll(where: isWanted) }
+    return shardRuns.filter(isWanted)
+  }
+
+  /// The scans that are no part of the plan, such as those of foreign keys, triggers and functions; nil if there are none.
+  func otherRequests() -> Explanation.Node? {
+    let children = shardRuns.compactMap { runs -> Explanation.Node? in
+      let steps = runs.steps.nodes([], RowEstimate(), parameters: [])
+      guard !steps.isEmpty else { return nil }
+      return Explanation.Node(
+        title: "Request to shard \(runs.shard)", type: "Request",
+        properties: [("Shard", .number(Int(runs.shard.rawValue)))], details: remoteSQL(runs.sql), children: steps
+      ).with([runs], showsTimes: findings.showsTimes)
+    }
+    return children.isEmpty
+      ? nil : Explanation.Node(title: "Other Requests", type: "Other Requests", children: children)
+  }
+
+  private func remoteSQL(_ text: String) -> [(name: String, value: String)] {
+    let parts = PathChoice.split(text)
+    let sql = PathChoice.standardText(of: parts)
+    let count = parts.choices.flatMap(\.paths).count { !$0.probe.isEmpty }
     // The steps below it show the indexes.
     return [("Remote SQL", OptionalSQL.removed(from: sql) ?? sql)] + (count > 1 ? [("Plans Compared", "\(count)")] : [])
   }

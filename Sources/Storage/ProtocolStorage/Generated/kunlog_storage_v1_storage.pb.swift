@@ -324,6 +324,51 @@ package nonisolated enum Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf.Enum, Swi
 
 }
 
+/// What a shard notes about the scans of a request.
+package nonisolated enum Kunlog_Storage_V1_ScanWatch: SwiftProtobuf.Enum, Swift.CaseIterable {
+  package typealias RawValue = Int
+
+  /// They count for `StatusResponse.scans`.
+  case counted // = 0
+
+  /// They do not count.
+  case hidden // = 1
+
+  /// They count, and `ExecuteResponse.work` describes them.
+  case measured // = 2
+  case UNRECOGNIZED(Int)
+
+  package init() {
+    self = .counted
+  }
+
+  package init?(rawValue: Int) {
+    switch rawValue {
+    case 0: self = .counted
+    case 1: self = .hidden
+    case 2: self = .measured
+    default: self = .UNRECOGNIZED(rawValue)
+    }
+  }
+
+  package var rawValue: Int {
+    switch self {
+    case .counted: return 0
+    case .hidden: return 1
+    case .measured: return 2
+    case .UNRECOGNIZED(let i): return i
+    }
+  }
+
+  // The compiler won't synthesize support with the UNRECOGNIZED case.
+  package static let allCases: [Kunlog_Storage_V1_ScanWatch] = [
+    .counted,
+    .hidden,
+    .measured,
+  ]
+
+}
+
 /// Whether writes have taken locks that do not follow from their changes, so that a new leader would lack them.
 package nonisolated enum Kunlog_Storage_V1_UnloggedLocks: SwiftProtobuf.Enum, Swift.CaseIterable {
   package typealias RawValue = Int
@@ -1219,7 +1264,87 @@ package nonisolated struct Kunlog_Storage_V1_SessionContext: Sendable {
   /// The bits of SessionModes: quote_all_identifiers, xmloption, lc_monetary and the like.
   package var modes: UInt32 = 0
 
+  /// Older nodes ignore it.
+  package var scanWatch: Kunlog_Storage_V1_ScanWatch = .counted
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// The runs of a fragment that have used one plan, for EXPLAIN ANALYZE. All figures are totals.
+package nonisolated struct Kunlog_Storage_V1_FragmentWork: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var sql: String = String()
+
+  /// In the order in which the text names them.
+  package var tabletIds: [UInt64] = []
+
+  package var isWrite: Bool = false
+
+  package var steps: [Kunlog_Storage_V1_FragmentWork.Step] = []
+
+  package var runs: UInt64 = 0
+
+  package var nanoseconds: UInt64 = 0
+
+  /// The rows that were put into temporary indexes.
+  package var indexedRows: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// A line of SQLite's EXPLAIN QUERY PLAN.
+  package nonisolated struct Step: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var text: String = String()
+
+    package var isNested: Bool = false
+
+    /// The tablet that it scans; 0: none.
+    package var tabletID: UInt64 = 0
+
+    /// Not set if they could not be counted.
+    package var rows: Kunlog_Storage_V1_FragmentWork.Rows {
+      get {_rows ?? Kunlog_Storage_V1_FragmentWork.Rows()}
+      set {_rows = newValue}
+    }
+    /// Returns true if `rows` has been explicitly set.
+    package var hasRows: Bool {self._rows != nil}
+    /// Clears the value of `rows`. Subsequent reads from it will return its default value.
+    package mutating func clearRows() {self._rows = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _rows: Kunlog_Storage_V1_FragmentWork.Rows? = nil
+  }
+
+  package nonisolated struct Rows: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var read: UInt64 = 0
+
+    /// Those that have met the conditions.
+    package var kept: UInt64 = 0
+
+    /// The scan's own time until its first kept row, and until its last row.
+    package var firstNanoseconds: UInt64 = 0
+
+    package var lastNanoseconds: UInt64 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
 
   package init() {}
 }
@@ -1343,6 +1468,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
   package var warnings: [Kunlog_Storage_V1_SQLFailure] {
     get {_storage._warnings}
     set {_uniqueStorage()._warnings = newValue}
+  }
+
+  /// With SCAN_WATCH_MEASURED: for the fragments that have ended since the previous message.
+  package var work: [Kunlog_Storage_V1_FragmentWork] {
+    get {_storage._work}
+    set {_uniqueStorage()._work = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -2145,7 +2276,45 @@ package nonisolated struct Kunlog_Storage_V1_StatusRequest: Sendable {
   /// The caller waits for a leader that does not answer. A group without work notices that sooner if it is told.
   package var missesLeader: Bool = false
 
+  /// Whether to answer `scans`, also with `only_space`.
+  package var scans: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// How many runs of fragments have read each tablet in each way, since the process started.
+package nonisolated struct Kunlog_Storage_V1_ScanCounts: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var counts: [Kunlog_Storage_V1_ScanCounts.Count] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Count: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var tabletID: UInt64 = 0
+
+    /// 0: the table itself was read.
+    package var indexID: UInt32 = 0
+
+    /// The table was searched by its primary key.
+    package var isByRowKey: Bool = false
+
+    package var isWrite: Bool = false
+
+    package var count: UInt64 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
 
   package init() {}
 }
@@ -2293,6 +2462,16 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._archivedMetadataIndexes = newValue}
   }
 
+  /// If requested. Older nodes do not set it.
+  package var scans: Kunlog_Storage_V1_ScanCounts {
+    get {_storage._scans ?? Kunlog_Storage_V1_ScanCounts()}
+    set {_uniqueStorage()._scans = newValue}
+  }
+  /// Returns true if `scans` has been explicitly set.
+  package var hasScans: Bool {_storage._scans != nil}
+  /// Clears the value of `scans`. Subsequent reads from it will return its default value.
+  package mutating func clearScans() {_uniqueStorage()._scans = nil}
+
   /// With `usage`: the processor time of the event loop, and that of the process divided by its cores; 0: unknown.
   package var loopMicroseconds: UInt64 {
     get {_storage._loopMicroseconds}
@@ -2435,6 +2614,10 @@ nonisolated extension Kunlog_Storage_V1_WriteLocking: SwiftProtobuf._ProtoNamePr
 
 nonisolated extension Kunlog_Storage_V1_SeriesMethod: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0SERIES_METHOD_EXECUTE\0\u{1}SERIES_METHOD_PREPARE\0\u{1}SERIES_METHOD_FINISH\0")
+}
+
+nonisolated extension Kunlog_Storage_V1_ScanWatch: SwiftProtobuf._ProtoNameProviding {
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0SCAN_WATCH_COUNTED\0\u{1}SCAN_WATCH_HIDDEN\0\u{1}SCAN_WATCH_MEASURED\0")
 }
 
 nonisolated extension Kunlog_Storage_V1_UnloggedLocks: SwiftProtobuf._ProtoNameProviding {
@@ -3578,7 +3761,7 @@ nonisolated extension Kunlog_Storage_V1_SnapshotPoint: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SessionContext"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0\u{3}search_settings\0\u{1}epoch\0\u{1}modes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0\u{3}search_settings\0\u{1}epoch\0\u{1}modes\0\u{3}scan_watch\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3600,6 +3783,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
       case 12: try { try decoder.decodeSingularStringField(value: &self.searchSettings) }()
       case 13: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
       case 14: try { try decoder.decodeSingularUInt32Field(value: &self.modes) }()
+      case 15: try { try decoder.decodeSingularEnumField(value: &self.scanWatch) }()
       default: break
       }
     }
@@ -3648,6 +3832,9 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if self.modes != 0 {
       try visitor.visitSingularUInt32Field(value: self.modes, fieldNumber: 14)
     }
+    if self.scanWatch != .counted {
+      try visitor.visitSingularEnumField(value: self.scanWatch, fieldNumber: 15)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3666,6 +3853,161 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if lhs.searchSettings != rhs.searchSettings {return false}
     if lhs.epoch != rhs.epoch {return false}
     if lhs.modes != rhs.modes {return false}
+    if lhs.scanWatch != rhs.scanWatch {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_FragmentWork: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".FragmentWork"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sql\0\u{3}tablet_ids\0\u{3}is_write\0\u{1}steps\0\u{1}runs\0\u{1}nanoseconds\0\u{3}indexed_rows\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.sql) }()
+      case 2: try { try decoder.decodeRepeatedUInt64Field(value: &self.tabletIds) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isWrite) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.steps) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.runs) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.nanoseconds) }()
+      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.indexedRows) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.sql.isEmpty {
+      try visitor.visitSingularStringField(value: self.sql, fieldNumber: 1)
+    }
+    if !self.tabletIds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.tabletIds, fieldNumber: 2)
+    }
+    if self.isWrite != false {
+      try visitor.visitSingularBoolField(value: self.isWrite, fieldNumber: 3)
+    }
+    if !self.steps.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.steps, fieldNumber: 4)
+    }
+    if self.runs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.runs, fieldNumber: 5)
+    }
+    if self.nanoseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.nanoseconds, fieldNumber: 6)
+    }
+    if self.indexedRows != 0 {
+      try visitor.visitSingularUInt64Field(value: self.indexedRows, fieldNumber: 7)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_FragmentWork, rhs: Kunlog_Storage_V1_FragmentWork) -> Bool {
+    if lhs.sql != rhs.sql {return false}
+    if lhs.tabletIds != rhs.tabletIds {return false}
+    if lhs.isWrite != rhs.isWrite {return false}
+    if lhs.steps != rhs.steps {return false}
+    if lhs.runs != rhs.runs {return false}
+    if lhs.nanoseconds != rhs.nanoseconds {return false}
+    if lhs.indexedRows != rhs.indexedRows {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_FragmentWork.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Storage_V1_FragmentWork.protoMessageName + ".Step"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}text\0\u{3}is_nested\0\u{3}tablet_id\0\u{1}rows\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.text) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isNested) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._rows) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.text.isEmpty {
+      try visitor.visitSingularStringField(value: self.text, fieldNumber: 1)
+    }
+    if self.isNested != false {
+      try visitor.visitSingularBoolField(value: self.isNested, fieldNumber: 2)
+    }
+    if self.tabletID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 3)
+    }
+    try { if let v = self._rows {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_FragmentWork.Step, rhs: Kunlog_Storage_V1_FragmentWork.Step) -> Bool {
+    if lhs.text != rhs.text {return false}
+    if lhs.isNested != rhs.isNested {return false}
+    if lhs.tabletID != rhs.tabletID {return false}
+    if lhs._rows != rhs._rows {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_FragmentWork.Rows: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Storage_V1_FragmentWork.protoMessageName + ".Rows"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}read\0\u{1}kept\0\u{3}first_nanoseconds\0\u{3}last_nanoseconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.read) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.kept) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.firstNanoseconds) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.lastNanoseconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.read != 0 {
+      try visitor.visitSingularUInt64Field(value: self.read, fieldNumber: 1)
+    }
+    if self.kept != 0 {
+      try visitor.visitSingularUInt64Field(value: self.kept, fieldNumber: 2)
+    }
+    if self.firstNanoseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.firstNanoseconds, fieldNumber: 3)
+    }
+    if self.lastNanoseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.lastNanoseconds, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_FragmentWork.Rows, rhs: Kunlog_Storage_V1_FragmentWork.Rows) -> Bool {
+    if lhs.read != rhs.read {return false}
+    if lhs.kept != rhs.kept {return false}
+    if lhs.firstNanoseconds != rhs.firstNanoseconds {return false}
+    if lhs.lastNanoseconds != rhs.lastNanoseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3673,7 +4015,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0\u{3}is_prepared\0\u{3}unlogged_locks\0\u{1}warnings\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0\u{3}is_prepared\0\u{3}unlogged_locks\0\u{1}warnings\0\u{1}work\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -3692,6 +4034,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _isPrepared: Bool = false
     var _unloggedLocks: Kunlog_Storage_V1_UnloggedLocks = .none
     var _warnings: [Kunlog_Storage_V1_SQLFailure] = []
+    var _work: [Kunlog_Storage_V1_FragmentWork] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -3718,6 +4061,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _isPrepared = source._isPrepared
       _unloggedLocks = source._unloggedLocks
       _warnings = source._warnings
+      _work = source._work
     }
   }
 
@@ -3752,6 +4096,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 14: try { try decoder.decodeSingularBoolField(value: &_storage._isPrepared) }()
         case 15: try { try decoder.decodeSingularEnumField(value: &_storage._unloggedLocks) }()
         case 16: try { try decoder.decodeRepeatedMessageField(value: &_storage._warnings) }()
+        case 17: try { try decoder.decodeRepeatedMessageField(value: &_storage._work) }()
         default: break
         }
       }
@@ -3812,6 +4157,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if !_storage._warnings.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._warnings, fieldNumber: 16)
       }
+      if !_storage._work.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._work, fieldNumber: 17)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3837,6 +4185,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._isPrepared != rhs_storage._isPrepared {return false}
         if _storage._unloggedLocks != rhs_storage._unloggedLocks {return false}
         if _storage._warnings != rhs_storage._warnings {return false}
+        if _storage._work != rhs_storage._work {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -5311,7 +5660,7 @@ nonisolated extension Kunlog_Storage_V1_KeepAliveResponse: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}usage\0\u{3}only_space\0\u{3}misses_leader\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}usage\0\u{3}only_space\0\u{3}misses_leader\0\u{1}scans\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5322,6 +5671,7 @@ nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, Sw
       case 1: try { try decoder.decodeSingularBoolField(value: &self.usage) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.onlySpace) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.missesLeader) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.scans) }()
       default: break
       }
     }
@@ -5337,6 +5687,9 @@ nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, Sw
     if self.missesLeader != false {
       try visitor.visitSingularBoolField(value: self.missesLeader, fieldNumber: 3)
     }
+    if self.scans != false {
+      try visitor.visitSingularBoolField(value: self.scans, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -5344,6 +5697,87 @@ nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, Sw
     if lhs.usage != rhs.usage {return false}
     if lhs.onlySpace != rhs.onlySpace {return false}
     if lhs.missesLeader != rhs.missesLeader {return false}
+    if lhs.scans != rhs.scans {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_ScanCounts: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ScanCounts"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}counts\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.counts) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.counts.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.counts, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_ScanCounts, rhs: Kunlog_Storage_V1_ScanCounts) -> Bool {
+    if lhs.counts != rhs.counts {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_ScanCounts.Count: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Storage_V1_ScanCounts.protoMessageName + ".Count"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}index_id\0\u{3}is_by_row_key\0\u{3}is_write\0\u{1}count\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.indexID) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isByRowKey) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isWrite) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.count) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.tabletID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 1)
+    }
+    if self.indexID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.indexID, fieldNumber: 2)
+    }
+    if self.isByRowKey != false {
+      try visitor.visitSingularBoolField(value: self.isByRowKey, fieldNumber: 3)
+    }
+    if self.isWrite != false {
+      try visitor.visitSingularBoolField(value: self.isWrite, fieldNumber: 4)
+    }
+    if self.count != 0 {
+      try visitor.visitSingularUInt64Field(value: self.count, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_ScanCounts.Count, rhs: Kunlog_Storage_V1_ScanCounts.Count) -> Bool {
+    if lhs.tabletID != rhs.tabletID {return false}
+    if lhs.indexID != rhs.indexID {return false}
+    if lhs.isByRowKey != rhs.isByRowKey {return false}
+    if lhs.isWrite != rhs.isWrite {return false}
+    if lhs.count != rhs.count {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5411,7 +5845,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{4}\u{6}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{1}scans\0\u{4}\u{5}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -5434,6 +5868,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _awaitedNodeIds: [UInt64] = []
     var _slotLagBytes: Dictionary<String,UInt64> = [:]
     var _archivedMetadataIndexes: Dictionary<Int64,UInt64> = [:]
+    var _scans: Kunlog_Storage_V1_ScanCounts? = nil
     var _loopMicroseconds: UInt64 = 0
     var _microsecondsPerCore: UInt64 = 0
     var _mysql: Kunlog_Storage_V1_MySQLServerStatus? = nil
@@ -5467,6 +5902,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _awaitedNodeIds = source._awaitedNodeIds
       _slotLagBytes = source._slotLagBytes
       _archivedMetadataIndexes = source._archivedMetadataIndexes
+      _scans = source._scans
       _loopMicroseconds = source._loopMicroseconds
       _microsecondsPerCore = source._microsecondsPerCore
       _mysql = source._mysql
@@ -5508,6 +5944,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 22: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._awaitedNodeIds) }()
         case 23: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufString,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._slotLagBytes) }()
         case 24: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._archivedMetadataIndexes) }()
+        case 25: try { try decoder.decodeSingularMessageField(value: &_storage._scans) }()
         case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._loopMicroseconds) }()
         case 31: try { try decoder.decodeSingularUInt64Field(value: &_storage._microsecondsPerCore) }()
         case 40: try { try decoder.decodeSingularMessageField(value: &_storage._mysql) }()
@@ -5583,6 +6020,9 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if !_storage._archivedMetadataIndexes.isEmpty {
         try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: _storage._archivedMetadataIndexes, fieldNumber: 24)
       }
+      try { if let v = _storage._scans {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 25)
+      } }()
       if _storage._loopMicroseconds != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._loopMicroseconds, fieldNumber: 30)
       }
@@ -5621,6 +6061,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._awaitedNodeIds != rhs_storage._awaitedNodeIds {return false}
         if _storage._slotLagBytes != rhs_storage._slotLagBytes {return false}
         if _storage._archivedMetadataIndexes != rhs_storage._archivedMetadataIndexes {return false}
+        if _storage._scans != rhs_storage._scans {return false}
         if _storage._loopMicroseconds != rhs_storage._loopMicroseconds {return false}
         if _storage._microsecondsPerCore != rhs_storage._microsecondsPerCore {return false}
         if _storage._mysql != rhs_storage._mysql {return false}

@@ -33,6 +33,7 @@ final class ConnectionPool {
   /// A takeover costs a commit and the connection's cached pages. So many cost about as much as opening a connection.
   private static let takeoversPerConnection = 64
 
+  let scanCounters = ScanCounters()
   private let workers: WorkerPool
   private let path: @Sendable (TabletID) -> String
   private let maximumIdle: Int
@@ -77,11 +78,13 @@ final class ConnectionPool {
   func take(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) async throws(EngineFailure) -> TabletConnection {
     if let connection = takeIdle(purpose, forks) { return connection }
     if purpose == .writer { takeovers = 0 }
-    return try await workers.run { [spill] in
+    let connection = try await workers.run { [spill] in
       Result { () throws(EngineFailure) in
         try TabletConnection(forks, purpose: purpose, spill: spill)
       }
     }.get()
+    connection.scanCounters = scanCounters
+    return connection
   }
 
   /// The same if there is an idle one.

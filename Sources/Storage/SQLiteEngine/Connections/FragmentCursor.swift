@@ -16,6 +16,8 @@ final class FragmentCursor: @unchecked Sendable {
     let parameterRows: Int
     let resultColumns: Int
     let isWrite: Bool
+    /// An insert scans nothing.
+    let inserts: Bool
     let counting: RowCounting?
     let lockWait: LockWait
     let heldRows: HeldRows?
@@ -33,6 +35,10 @@ final class FragmentCursor: @unchecked Sendable {
   private let mark: Int
   /// From the first row until the cursor is done.
   private var budget: MemoryBudget?
+  /// For EXPLAIN ANALYZE, as long as `budget`.
+  private var meter: FragmentMeter?
+  /// Brief work counts its scans at its end, because a worker repeats it if it fails.
+  private var uncounted: [ScanCounters.Counter] = []
   /// Rows inserted, updated or deleted.
   private(set) var affected: UInt64 = 0
   private(set) var isDone = false
@@ -41,7 +47,8 @@ final class FragmentCursor: @unchecked Sendable {
     self.fragment = Fragment(
       sql: fragment.sql, parameters: fragment.parameters, parameterColumns: fragment.parameterColumns,
       parameterRows: fragment.parameterRows, resultColumns: fragment.resultColumns, isWrite: fragment.isWrite,
-      counting: fragment.counting, lockWait: fragment.lockWait, heldRows: fragment.heldRows)
+      inserts: fragment.kind.inserts, counting: fragment.counting, lockWait: fragment.lockWait,
+      heldRows: fragment.heldRows)
     self.connection = connection
     runsLeft = max(1, fragment.parameterRows)
     mark = connection.recorder?.mark ?? 0
@@ -54,9 +61,10 @@ final class FragmentCursor: @unchecked Sendable {
   func next(limitBytes: Int) throws(EngineFailure) -> EncodedRows {
     if budget == nil { budget = MemoryBudget(workMemoryBytes: connection.workMemoryBytes) }
     MemoryBudget.current = budget
+    meter?.resume()
     defer {
       MemoryBudget.current = nil
-      if isDone { budget = nil }
+      if isDone { (budget, meter) = (nil, nil) } else { meter?.pause() }
     }
     do throws(EngineFailure) {
       var rows = EncodedRows(count: 0, bytes: [])
@@ -80,6 +88,8 @@ final class FragmentCursor: @unchecked Sendable {
         guard runsLeft == 0 else { continue }
         if hasSavepoint { try connection.run("RELEASE fragment") }
         (isDone, given) = (true, nil)
+        for counter in uncounted { counter.increment() }
+        meter?.end()
         return rows
       }
     } catch {
@@ -96,7 +106,7 @@ final class FragmentCursor: @unchecked Sendable {
     guard !isDone else { return }
     isDone = true
     statement?.release()
-    (given, statement, budget) = (nil, nil, nil)
+    (given, statement, budget, meter) = (nil, nil, nil, nil)
     guard fragment.isWrite else { return }
     // SQLite undoes a failed statement. It does not undo one that was abandoned between rows, nor earlier runs with
     // other parameter rows.
@@ -118,11 +128,32 @@ final class FragmentCursor: @unchecked Sendable {
   /// The statement for the present row of parameters.
   private func bound() throws(EngineFailure) -> SQLiteStatement {
     if let statement { return statement }
-    let chosen = try connection.choosingPaths(of: prepared()) { (query) throws(EngineFailure) in _ = try bind(query) }
+    let (given, watch) = (try prepared(), fragment.inserts ? .hidden : connection.scanWatch)
+    if case .measured(let collector) = watch, meter == nil { try startMeter(collector) }
+    func bindRow(_ query: SQLiteStatement) throws(EngineFailure) { _ = try bind(query) }
+    var chosen = try connection.choosingPaths(of: given, bindRow)
+    if case .hidden = watch {
+    } else {
+      meter?.pause()
+      count(connection.counters(of: chosen, isWrite: fragment.isWrite, bindRow))
+    }
+    if let meter { chosen = meter.start(chosen, bindRow) }
     statement = chosen
     offset = try bind(chosen)
     connection.recorder?.startCounting()
     return chosen
+  }
+
+  private func count(_ counters: [ScanCounters.Counter]) {
+    if connection.isBrief { return uncounted = uncounted.isEmpty ? counters : uncounted + counters }
+    for counter in counters { counter.increment() }
+  }
+
+  @inline(never) private func startMeter(_ collector: WorkCollector) throws(EngineFailure) {
+    guard !connection.isBrief else {
+      throw EngineFailure(error: SQLError(.programLimitExceeded, "a measured fragment needs a worker"))
+    }
+    meter = FragmentMeter(FragmentWork(sql: fragment.sql, isWrite: fragment.isWrite), collector, on: connection)
   }
 
   private func prepared() throws(EngineFailure) -> SQLiteStatement {

@@ -29,14 +29,17 @@ final class PathChooser {
 
   private let texts: [String]
   private let choices: [PathChoice]
-  /// Tests and probes by their SQL; nil for one that this tablet cannot run, as when it lacks the index.
+  /// Tests and probes by their SQL; nil for one that this tablet cannot run, as when it lacks the index. A new index
+  /// gives the tablet new connections (`ForkSchemas`), and so new choosers.
   private var queries: [ExactText: SQLiteStatement?] = [:]
   /// The whole SQL, by the path of each choice.
   private var chosenTexts: [[Int?]: String] = [:]
 
-  init(_ sql: String) { (texts, choices) = PathChoice.split(sql) }
-
-  var hasChoices: Bool { !choices.isEmpty }
+  /// nil if the SQL has no choices.
+  init?(_ sql: String) {
+    (texts, choices) = PathChoice.split(sql)
+    if choices.isEmpty { return nil }
+  }
 
   /// The SQL for the parameters that `bind` sets; nil if that is the standard text.
   func sql(on connection: TabletConnection, _ bind: Bind) throws(EngineFailure) -> String? {
@@ -122,6 +125,24 @@ final class PathChooser {
   }
 }
 
+/// What is kept with a fragment's prepared statement.
+final class StatementNotes {
+  let chooser: PathChooser?
+  /// Those of the scans in its plan; nil until it has run.
+  var scanCounters: [ScanCounters.Counter]?
+
+  fileprivate init(_ sql: String) { chooser = PathChooser(sql) }
+}
+
+extension SQLiteStatement {
+  var notes: StatementNotes {
+    if let attachment { return unsafeDowncast(attachment, to: StatementNotes.self) }
+    let notes = StatementNotes(sql)
+    attachment = notes
+    return notes
+  }
+}
+
 extension TabletConnection {
   /// Prepares a fragment's SQL, without its `OptionalSQL` if the tablet lacks an index.
   func prepareFragment(_ sql: String) throws(EngineFailure) -> SQLiteStatement {
@@ -133,9 +154,7 @@ extension TabletConnection {
 
   /// The statement with the best access paths for the parameters that `bind` sets. It is not bound yet.
   func choosingPaths(of statement: SQLiteStatement, _ bind: PathChooser.Bind) throws(EngineFailure) -> SQLiteStatement {
-    let chooser = statement.attachment.map { unsafeDowncast($0, to: PathChooser.self) } ?? PathChooser(statement.sql)
-    statement.attachment = chooser
-    guard chooser.hasChoices,
+    guard let chooser = statement.notes.chooser,
       let sql = try withoutWarnings({ () throws(EngineFailure) in try chooser.sql(on: self, bind) })
     else { return statement }
     // A path may be nested too deeply for SQLite's parser, where the standard text is not.

@@ -58,6 +58,10 @@ package final class TabletConnection: @unchecked Sendable {
   var life: UInt64 = 0
   /// Set by its first commit to the tablet's file.
   var log: WriteAheadLog?
+  /// Set for connections to forks, which run all fragments.
+  var scanCounters: ScanCounters?
+  /// Set by its first fragment for EXPLAIN ANALYZE.
+  var rowMeter: RowMeter?
 
   private let isInterrupted = Atomic(false)
 
@@ -327,6 +331,11 @@ package final class TabletConnection: @unchecked Sendable {
     defer { functions?.context.noteError = noteError }
     return try body()
   }
+
+  /// That of the session that was set last.
+  var scanWatch: ScanWatch { functions?.scanWatch ?? .hidden }
+
+  var isBrief: Bool { functions?.context.isBrief == true }
 
   /// The `work_mem` of the session that was set last.
   var workMemoryBytes: Int { functions?.settings?.workMemoryBytes ?? 0 }

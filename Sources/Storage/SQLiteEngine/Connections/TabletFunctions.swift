@@ -24,6 +24,9 @@ final class TabletFunctions {
     }
   }
 
+  /// Checks that repeat a client's fragment take no warnings, and their scans do not count.
+  var scanWatch: ScanWatch? { context.noteError == nil ? nil : settings?.scanWatch }
+
   /// Sets which rows SKIP LOCKED leaves out.
   func setHeldRows(_ rows: HeldRows?) {
     // An idle connection must not keep them.

@@ -91,7 +91,18 @@ final class StorageService {
     }
     feed.observe(noteDepartures)
     machine.onDeparting = noteDepartures
-    tidier = LoopTimer(everyMilliseconds: Self.tidyMilliseconds) { [self] in tidyFollowers() }
+    tidier = LoopTimer(everyMilliseconds: Self.tidyMilliseconds) { [self] in
+      tidyFollowers()
+      forgetDroppedScans()
+    }
+  }
+
+  /// The counts of a tablet that has moved stay, because the statistics views add up those of all nodes.
+  private func forgetDroppedScans() {
+    let image = feed.image
+    engine.scanCounters.forget { kind in
+      if case .index(let id) = kind.path, image.indexes[id] == nil { true } else { image.tablets[kind.tablet] == nil }
+    }
   }
 
   func register(on server: RPCServer) {
@@ -162,7 +173,9 @@ final class StorageService {
     }
     server.handle(StorageMethods.status) { [self] request, _ in
       if request.missesLeader { replica.wake() }
-      return request.onlySpace ? space() : await status(usage: request.usage)
+      var response = request.onlySpace ? space() : await status(usage: request.usage)
+      if request.scans { response.scans = .init(engine.scanCounters.counts) }
+      return response
     }
   }
 

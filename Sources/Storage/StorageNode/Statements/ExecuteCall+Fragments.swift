@@ -166,10 +166,14 @@ extension ExecuteCall {
     return pendingBytes < Self.messageBytes || isGuest ? true : await flush()
   }
 
-  func addWarnings() { for error in noted.take() { pending.warnings.append(Failures.message(error)) } }
+  /// Adds what the fragments have noted besides their rows.
+  func addNotes() {
+    for error in noted.take() { pending.warnings.append(Failures.message(error)) }
+    if let collector = session.settings.scanWatch.collector { pending.work += collector.take().map(\.wire) }
+  }
 
   private func flush() async -> Bool {
-    addWarnings()
+    addNotes()
     (hasSentRows, pendingBytes) = (true, 0)
     let message = exchange(&pending, with: ShardResponse())
     return (try? await writer.send(message)) != nil

@@ -235,7 +235,7 @@ final class ExecuteCall {
   private func answer() -> Wait? {
     step = .ended
     if result != .gone {
-      addWarnings()
+      addNotes()
       (pending.isLast, pending.clock) = (isInSeries, service.clock.last)
       if shape.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
       guard writer.isReady else {

@@ -120,6 +120,7 @@ final class ObservedShards: ShardAccess {
 
   func diskSpaces(of replicas: [NodeID]) async -> [NodeID: DiskSpace] { await real.diskSpaces(of: replicas) }
   func tabletSizes() async -> [ShardID: [TabletID: UInt64]] { await real.tabletSizes() }
+  func scanCounts() async -> [NodeID: [(kind: ScanKind, count: UInt64)]?] { await real.scanCounts() }
 
   func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
     -> Kunlog_Storage_V1_TouchedResponse?
