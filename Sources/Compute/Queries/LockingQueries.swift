@@ -219,7 +219,7 @@ extension QueryExecution {
     reading.locksGaps = session.transaction?.mayLockGaps == true && locks.wait != .skipLocked
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let skips = locks.wait == .skipLocked
-    let locksAsItReads = isOnShards && searchSnapshot == nil
+    let locksAsItReads = isOnShards && searchSnapshot == nil && !plan.hidesWrites
     if locksAsItReads, let rows = try await reading.uniqueRows(of: query, locks: true, scope) {
       return rows
     }
@@ -252,7 +252,7 @@ extension QueryExecution {
     }
     try await engine.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
-    reading.searchSnapshot = searchSnapshot
+    (reading.searchSnapshot, reading.hiddenSince) = (searchSnapshot, plan.hidesWrites ? scope.startSavepoint : nil)
     return try await reading.readUntilLocked(query, plan, locks, write: write, scope)
   }
 

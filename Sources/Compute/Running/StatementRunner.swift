@@ -326,7 +326,10 @@ package final class StatementRunner {
     for locks in analyzed.parts.dropFirst().flatMap(\.statement.subqueryLocks) + analyzed.subqueryLocks {
       try await writer.lock(locks, parameters, scope)
     }
-    _ = scope.sharedSnapshot(isNeeded: analyzed.readsInParts)
+    let shared = scope.sharedSnapshot(isNeeded: analyzed.readsInParts || analyzed.dependencies.readsChangedTables)
+    if analyzed.dependencies.readsChangedTables {
+      _ = try await failingAsync { () throws(SQLError) in try await transactions.snapshot(of: shared, scope) }
+    }
     (scope.hasParts, scope.changedByRoutines) = (true, [])
     for part in analyzed.parts where !part.followsMain { try await run(part, parameters, end) }
     try failing { () throws(SQLError) in try refuseChangedTables(of: analyzed, scope) }
@@ -346,7 +349,7 @@ package final class StatementRunner {
   /// BEFORE triggers and functions.
   private func refuseChangedTables(of analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
     let changed = Set(scope.changedByRoutines.flatMap { $0.affectedTables(in: session.image) })
-    guard let table = analyzed.searchedTables.first(where: changed.contains) else { return }
+    guard let table = analyzed.exposedTables.first(where: changed.contains) else { return }
     throw SQLError(
       .featureNotSupported,
       "searching table \"\(session.catalog.name(of: table))\", which a trigger or function in WITH has changed, is not supported",

@@ -61,6 +61,8 @@ extension RowwiseWrite {
   func rowsOfLockedTablets(
     _ query: QueryPlan, of search: RowwisePlan.Search, _ values: [StoredValue], _ queries: QueryExecution
   ) async throws -> RowStore {
+    var queries = queries
+    if query.hidesWrites { queries.hiddenSince = scope.startSavepoint }
     try await writes.writer.lock(search.relation?.remaining(values) ?? [], scope)
     let isMirror = search.relation?.tablets.first?.copies.isEmpty == false
     let source = try await queries.open(query, values, scope, copies: isMirror ? .first : nil)

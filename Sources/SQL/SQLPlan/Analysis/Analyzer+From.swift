@@ -65,7 +65,7 @@ extension Analyzer {
           .subquery(select, isLateral: false, alias: alias ?? TableAlias(name: "ts_stat"), location: location), scope,
           outer: outer)
       }
-      return try functionInFrom(calls, hasOrdinality, alias, columns, scope, at: location)
+      return try functionInFrom(calls, hasOrdinality, alias, columns, scope, outer: outer, at: location)
     case .join(let join): return try joined(join, scope, outer: outer)
     }
   }
@@ -105,15 +105,17 @@ extension Analyzer {
     let names = alias?.columnNames ?? []
     var columns = scopeColumns(id)
     var (isScalar, hasRowType) = (false, origins[id].oid != nil)
+    var result = rangeTable[id].functionResult
     switch rangeTable[id].source {
     case .setFunction, .lockstep, .single:
-      isScalar = columns.count == 1 && columns[0].expression.type.composite == nil
-      if columns.count == 1, case let type = columns[0].expression.type, let form = type.composite {
-        hasRowType = type.oid != SQLType.record.oid || form.relationOID != nil
-      }
+      if columns.count == 1 { result = columns[0].expression.type }
       // The fields of a function's records are its columns.
       columns = columns.flatMap { self.typing.columns(of: $0.expression) ?? [$0] }
     default: break
+    }
+    if let result {
+      isScalar = result.composite == nil
+      hasRowType = !isScalar && (result.oid != SQLType.record.oid || result.composite?.relationOID != nil)
     }
     if mysql != nil, case .table(let table) = rangeTable[id].source {
       columns = MySQLTable(table, planner.image).order.map { columns[$0] }
@@ -213,15 +215,21 @@ extension Analyzer {
 
   private func functionInFrom(
     _ calls: [FunctionCall], _ hasOrdinality: Bool, _ alias: TableAlias?, _ typedColumns: [ColumnTypeAlias],
-    _ scope: Scope, at location: SourceLocation
+    _ scope: Scope, outer: Scope, at location: SourceLocation
   ) throws(SQLError) -> (FromNode, [Scope.Item]) {
     let outerClause = clause
     clause = .from
     defer { clause = outerClause }
-    let routine = calls.count == 1 ? try expressions.routine(calls[0], scope) : nil
+    var routine = calls.count == 1 ? try expressions.routine(calls[0], scope) : nil
+    try routine?.declare(typedColumns, typing, at: location)
+    if let routine, !hasOrdinality,
+      let id = InlinedRows(analyzer: self, call: routine).add(as: alias?.name, beside: neighbours(scope, outer: outer))
+    {
+      return (.relation(id), [try scopeItem(id, routine.function.name, alias, at: location)])
+    }
     if routine != nil, alias == nil, typedColumns.isEmpty { noteName { $0.unnamedSources += calls } }
     let records: RangeTable.SetFunction? =
-      if let routine { try expressions.rows(of: routine, typedColumns, at: location) } else {
+      if let routine { expressions.rows(of: routine) } else {
         calls.count == 1 ? try recordsOfJSON(calls[0], typedColumns, scope) : nil
       }
     guard typedColumns.isEmpty || records != nil else {

@@ -36,9 +36,9 @@ extension Analyzer {
     query.limit = try rowCount(statement.limit, .limit, countScope)
     query.offset = try rowCount(statement.offset, .offset, countScope)
     guard statement.isWithTies else { return query }
-    let looksAhead = mysql == nil
+    let (looksAhead, bound) = (mysql == nil, TieBound(analyzer: self).limit(of: query))
     return try rangeTable.run(WithTies.self) { [catalog] (pass) throws(SQLError) in
-      try pass.ranked(query, catalog, looksAhead: looksAhead)
+      try pass.ranked(query, catalog, looksAhead: looksAhead, bound: bound)
     }
   }
 

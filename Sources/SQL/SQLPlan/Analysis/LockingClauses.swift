@@ -86,7 +86,7 @@ struct LockingClauses {
 
   private func isLockable(_ id: Int) -> Bool {
     switch rangeTable[id].source {
-    case .table, .subquery, .virtual: true
+    case .table, .subquery, .virtual: rangeTable[id].functionResult == nil
     default: false
     }
   }
@@ -97,7 +97,7 @@ struct LockingClauses {
     switch rangeTable[id].source {
     case .table(let table):
       accesses.append(RelationAccess(table: table, image: analyzer.planner.image, relation: id, conditions: conditions))
-    case .subquery(let query): collectAccesses(query, &accesses)
+    case .subquery(let query) where isLockable(id): collectAccesses(query, &accesses)
     default: break
     }
   }

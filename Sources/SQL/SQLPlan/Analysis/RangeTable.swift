@@ -45,6 +45,8 @@ struct RangeTable {
     var scanOrder: [SortKey] = []
     /// For a table in MySQL's EXPLAIN.
     var alias: String?
+    /// For a subquery that is the body of a function: the type of its rows.
+    var functionResult: SQLType?
   }
   /// A function that returns rows with one column, and with their number for WITH ORDINALITY.
   struct SetFunction {
@@ -75,6 +77,8 @@ struct RangeTable {
   var hasMySQLExtremes = false
   /// Whether the statement is in MySQL's dialect, where rows come in their `ScanOrder`.
   var keepsScanOrder = false
+  /// For the tables whose `ctid` is read: `column = column` for each part of their key; see `RowPlaces`.
+  var placeKeys: [ObjectID: [TypedExpression.Call]] = [:]
   /// The mode for `NotNullResults`; nil if the statement does not need them.
   var notNullMode: MySQLMode?
 

@@ -94,8 +94,12 @@ struct JoinLinks {
   private func column(_ expression: TypedExpression) -> Column? {
     guard case .column(let relation, let index, let type) = expression.unwrapped, type.comparesLike(expression.type)
     else { return nil }
-    // Tablets know the hidden columns only as slots.
-    if case .table(let table) = rangeTable[relation].source, index >= table.columns.count { return nil }
+    // Tablets know the other hidden columns only as slots.
+    if case .table(let table) = rangeTable[relation].source, index >= table.columns.count,
+      rangeTable[relation].columns[index].name != RangeTable.rowColumn
+    {
+      return nil
+    }
     return Column(relation: relation, index: index)
   }
 

@@ -68,6 +68,7 @@ struct NarrowingPlanner {
   }
 
   private func access(_ index: Int, of id: Int, _ estimates: TableEstimates) -> Narrowing.Access {
+    if rangeTable[id].columns[index].name == RangeTable.rowColumn { return .unique }
     let fixed = fixedColumns(id, estimates)
     func serves(_ definition: IndexDefinition, _ known: Set<Int>) -> Bool {
       definition.parts.prefix { known.contains($0.column - 1) }.contains { $0.column - 1 == index }

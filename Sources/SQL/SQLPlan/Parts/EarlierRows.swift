@@ -1,8 +1,11 @@
 import Metadata
 import SQLTypes
 
-/// Takes out of a plan what it reads of tables that earlier parts of its statement change. These reads become parts that run
-/// before the first write: whole subqueries where possible, else the rows of a table that meet its own conditions.
+/// Makes a plan see the former rows of tables that earlier parts of its statement change.
+///
+/// Shards usually hide those changes (`StatementScope.startSavepoint`). But the search of a second write to a table, or of
+/// ON CONFLICT, must see them in its target. So its other reads become parts of their own: whole subqueries where possible, else
+/// the rows of a table that meet its own conditions.
 ///
 /// Unchecked because only the thread that plans the statement uses it.
 final class EarlierRows: @unchecked Sendable {
@@ -18,16 +21,22 @@ final class EarlierRows: @unchecked Sendable {
   var overwritten: Set<ObjectID> = []
   /// The parts that run before the first write.
   private let early: Set<String>
+  private let shardsHideWrites: Bool
   private let prefix: String
   /// Later parameters stand for the proposed row of ON CONFLICT.
   var parameterCount = Int.max
   private(set) var reads: [Read] = []
   /// The given relations that the plan reads.
   private(set) var givenNames: Set<String> = []
+  /// Whether the plan or one of `reads` needs the former rows.
+  private(set) var readsChangedTables = false
+  /// Whether later plans read the result, and so may need the keys behind its `ctid`s.
+  var isPart = false
   private var kept: (count: Int, givenNames: Set<String>) = (0, [])
 
-  init(changed: Set<ObjectID>, early: Set<String>, prefix: String) {
+  init(changed: Set<ObjectID>, early: Set<String>, prefix: String, _ image: Image) {
     (self.changed, self.early, self.prefix) = (changed, early, prefix)
+    shardsHideWrites = image.featureLevel >= FeatureLevel.hiddenWrites
   }
 
   /// Forgets the last analysis of the statement, unless it was kept.
@@ -40,7 +49,12 @@ final class EarlierRows: @unchecked Sendable {
 
   func rewrite(_ given: Query, _ rangeTable: inout RangeTable, rules: Set<Rule>) -> Query {
     var query = given.withoutUnusedTables(rangeTable)
-    if !changed.isEmpty {
+    let parts = QueryParts(of: query, rangeTable)
+    let read = parts.tables.filter { isChanged($0, rangeTable) }
+    let targets = read.filter { parts.identifiesRows(of: $0, rangeTable) }
+    let isConflictSearch = parameterCount != .max && parts.identifiesRows(rangeTable)
+    if read.count > targets.count { readsChangedTables = true }
+    if read.count > targets.count, !shardsHideWrites || !targets.isEmpty || isConflictSearch {
       query = replacingSubqueries(query, &rangeTable)
       replaceTables(of: query, &rangeTable, rules: rules)
     }
@@ -48,10 +62,17 @@ final class EarlierRows: @unchecked Sendable {
     return query
   }
 
+  /// See `QueryPlan.hidesWrites`.
+  ///
+  /// - Parameter target: the table that the plan searches in order to change it.
+  func areHidden(from plan: QueryPlan, target: ObjectID? = nil) -> Bool {
+    shardsHideWrites && target.map(changed.contains) != true && plan.relations.contains { changed.contains($0.tableID) }
+  }
+
   private func replacingSubqueries(_ query: Query, _ rangeTable: inout RangeTable) -> Query {
     let parts = QueryParts(of: query, rangeTable)
     guard parts.tables.contains(where: { isChanged($0, rangeTable) }) else { return query }
-    if !parts.identifiesRows(rangeTable), canRunFirst(query, rangeTable) {
+    if !parts.identifiesRows(rangeTable), canRunAlone(query, rangeTable) {
       let columns = query.withColumn.columns.enumerated().map { RangeTable.Column(name: "c\($0 + 1)", type: $1.type) }
       let relation = add(query.withColumn, columns, rangeTable)
       let id = rangeTable.add(RangeTable.Entry(name: relation.name, columns: columns, source: .virtual(relation)))
@@ -98,8 +119,8 @@ final class EarlierRows: @unchecked Sendable {
     if case .table(let table) = rangeTable[id].source { changed.contains(table.id) } else { false }
   }
 
-  /// Whether it needs nothing of the query around it, and no rows of a write.
-  private func canRunFirst(_ query: Query, _ rangeTable: RangeTable) -> Bool {
+  /// Whether it needs nothing of the query around it.
+  private func canRunAlone(_ query: Query, _ rangeTable: RangeTable) -> Bool {
     var (named, defined, needsRow) = (Set<Int>(), Set<Int>(), false)
     var walker = QueryWalker(rangeTable: rangeTable)
     walker.onQuery = { defined.formUnion($0.commonTables.map(\.id)) }
@@ -107,7 +128,7 @@ final class EarlierRows: @unchecked Sendable {
     walker.onExpression = { if self.needsProposedRow($0) { needsRow = true } }
     walker.walk(query)
     return !needsRow && named.isSubset(of: defined) && QueryWalker.outerRelations(of: query, rangeTable).isEmpty
-      && Self.givenNames(query, rangeTable).isSubset(of: early)
+      && (shardsHideWrites || Self.givenNames(query, rangeTable).isSubset(of: early))
   }
 
   private func needsProposedRow(_ expression: TypedExpression) -> Bool {

@@ -25,10 +25,12 @@ package enum WrittenOrder: Sendable {
 /// Plans a statement that has INSERT, UPDATE, DELETE or a locking query in WITH, as parts and a main plan.
 ///
 /// All parts must see the rows from before the statement. So queries that need no rows of a write come first, and `EarlierRows`
-/// adds parts for what the later ones read of changed tables.
+/// takes care of what the later ones read of changed tables.
 struct PartsPlanner {
   /// A late part by its title, which is the same in each pass, or the main plan (nil).
   private typealias Step = (title: String?, statement: AnalyzedStatement)
+
+  private static let readTitle = "Rows before the writes"
 
   /// The order in which they run; nil: as they are written.
   private let order: [Step]?
@@ -118,7 +120,7 @@ struct PartsPlanner {
 
   /// Whether the written order may give another result than PostgreSQL's order does if it succeeds.
   private func dependsOnOrder(_ statement: Statement) -> Bool {
-    let steps = wantedOrder.map { step in
+    let steps = wantedOrder.filter { $0.title != Self.readTitle }.map { step in
       (
         place: late.firstIndex { $0.title == step.title } ?? late.count,
         effects: PartEffects(step.statement, planner.image)
@@ -172,8 +174,9 @@ struct PartsPlanner {
         continue
       }
       planner.givenRelations[part.name] = part.statement.columns
-      with.tables[index].columnNames += part.statement.columns.dropFirst(table.columnNames.count).map(\.name)
-      with.tables[index].statement = .select(.all(from: part.name))
+      let columns = part.statement.columns.filter { !$0.name.hasPrefix(RowPlaces.keyPrefix) }
+      with.tables[index].columnNames += columns.dropFirst(table.columnNames.count).map(\.name)
+      with.tables[index].statement = .select(.all(from: part.name, named: columns.indices.map { "c\($0 + 1)" }))
       with.tables[index].materialization = .unspecified
     }
     return with
@@ -184,7 +187,7 @@ struct PartsPlanner {
     var isLate = true
     if case .select = statement {
       // A recursive query cannot be planned by itself. Other errors come again with the main plan.
-      let trial = EarlierRows(changed: [], early: [], prefix: "")
+      let trial = EarlierRows(changed: [], early: [], prefix: "", planner.image)
       guard let query = try? analyze(statement, trial).analyzed,
         table.isPart || query.isVolatile || !query.subqueryLocks.isEmpty || table.materialization == .always
       else {
@@ -208,19 +211,23 @@ struct PartsPlanner {
     let earlier = order?.prefix { $0.title != title }.flatMap(\.statement.writes) ?? late.flatMap(\.statement.writes)
     let writes = isLate ? earlier : []
     let changed = Set(writes.flatMap { $0.affectedTables(in: planner.image) })
-    let rows = EarlierRows(changed: changed, early: Set(early.map(\.name)), prefix: "part \(inputs.count + 1).")
+    let rows = EarlierRows(
+      changed: changed, early: Set(early.map(\.name)), prefix: "part \(inputs.count + 1).", planner.image)
+    rows.isPart = title != nil
     rows.overwritten = Set(writes.filter { $0.events != .insert }.flatMap { $0.affectedTables(in: planner.image) })
     let (analyzed, types) = try analyze(statement, rows)
     try refuseLocks(of: analyzed, on: changed)
     parameterTypes = types
     dependencies.formUnion(analyzed.dependencies)
+    if rows.readsChangedTables { dependencies.readsChangedTables = true }
     for read in rows.reads {
       let plan = try QueryPlanner(rangeTable: read.rangeTable, planner: planner, query: read.query).plan()
       let query = AnalyzedStatement(
         command: .select, parameterTypes: types,
         columns: read.query.columns.map { OutputColumn(name: $0.name, type: $0.type) }, plan: .query(plan),
         plannedAtIndex: analyzed.plannedAtIndex, dependencies: analyzed.dependencies)
-      early.append(StatementPart(name: read.name, title: "Rows before the writes", statement: query))
+      let part = StatementPart(name: read.name, title: Self.readTitle, statement: query)
+      if late.contains(where: { read.givenNames.contains($0.name) }) { late.append(part) } else { early.append(part) }
       inputs[read.name] = read.givenNames
     }
     return (analyzed, rows.givenNames)
@@ -291,9 +298,13 @@ extension Statement {
 }
 
 extension SelectStatement {
-  /// `SELECT * FROM name`.
-  static func all(from name: String, in schema: String? = VirtualRelation.given) -> SelectStatement {
-    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
+  /// `SELECT * FROM name`, or only these columns.
+  static func all(from name: String, in schema: String? = VirtualRelation.given, named columns: [String]? = nil)
+    -> SelectStatement
+  {
+    let paths = columns?.map { [$0] } ?? [[]]
+    var core = SelectCore(
+      targets: paths.map { SelectTarget(expression: .column($0, isStar: $0.isEmpty, location: -1)) })
     core.from = [.table(RelationName(schema: schema, name: name, location: -1), alias: nil)]
     return SelectStatement(body: .select(core))
   }

@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -6,19 +7,22 @@ struct WithTies: Pass {
   var rangeTable: RangeTable
 
   /// - Parameter looksAhead: volatile calls also run for the first row after the ties, as in PostgreSQL.
-  mutating func ranked(_ query: Query, _ catalog: FunctionCatalog, looksAhead: Bool) throws(SQLError) -> Query {
+  /// - Parameter bound: see `TieBound`.
+  mutating func ranked(_ query: Query, _ catalog: FunctionCatalog, looksAhead: Bool, bound: TypedExpression?)
+    throws(SQLError) -> Query
+  {
     guard !query.orderBy.isEmpty else {
       throw SQLError(.syntaxError, "WITH TIES cannot be specified without ORDER BY clause")
     }
-    guard let limit = query.limit else { return query }
+    guard let last = query.lastCountedRow else { return query }
     var inner = query
-    (inner.limit, inner.offset, inner.commonTables) = (nil, nil, [])
+    (inner.limit, inner.offset, inner.commonTables) = (bound, nil, [])
     let late = try removeLateTargets(from: &inner)
     var places: [Int] = []
     for key in query.orderBy { places.append(place(key.expression, in: &inner)) }
     // DISTINCT ON selects rows by its order.
     let isDistinct = if case .select(let select) = inner.body { select.distinct != .no } else { false }
-    if !isDistinct { inner.orderBy = [] }
+    if !isDistinct, bound == nil { inner.orderBy = [] }
     let source = rangeTable.add(inner, name: "*TIES*")
     let keys = zip(query.orderBy, places).map { key, place in
       key.by(.column(relation: source, index: place, key.expression.type))
@@ -30,11 +34,9 @@ struct WithTies: Pass {
     var number: SortKey { SortKey(expression: outside(width + 1, .int8), isDescending: false, nullsFirst: false) }
     if hasExtraRow { ranked = adding([try window("lag", of: [rank], [number], catalog)], to: ranked) }
 
-    var last = limit
     var condition: [TypedExpression] = []
-    if let offset = query.offset {
-      last = apply("(CASE WHEN $1 = 0 THEN 0 ELSE pg_int8_add($1, $2) END)", limit, offset, .int8)
-      if late == nil { condition.append(apply("($1 > $2)", number.expression, offset, .bool)) }
+    if let offset = query.offset, late == nil {
+      condition.append(apply("($1 > coalesce($2, 0))", number.expression, offset, .bool))
     }
     condition.append(
       hasExtraRow
@@ -79,14 +81,6 @@ struct WithTies: Pass {
     rangeTable[relation].columns.enumerated().map { .column(relation: relation, index: $0, $1.type) }
   }
 
-  private func apply(_ sql: String, _ left: TypedExpression, _ right: TypedExpression, _ type: SQLType)
-    -> TypedExpression
-  {
-    let signature = FunctionSignature(
-      kind: .function, name: "ties", argumentTypes: [.int8, .int8], resultType: type, implementation: .inline(sql))
-    return .call(TypedExpression.Call(signature: signature, arguments: [left, right], type: type))
-  }
-
   private func removeLateTargets(from query: inout Query) throws(SQLError) -> LateTargets? {
     guard case .select(var select) = query.body, let late = try LateTargets(select, query, rangeTable) else {
       return nil
@@ -124,4 +118,90 @@ struct WithTies: Pass {
         frame: nil,
         type: .int8))
   }
+}
+
+/// Finds a LIMIT for the rows that `WithTies` ranks: the counted rows, plus all that tie with the last one. If an index gives the
+/// order, it also finds these ties, and the query reads no other rows.
+struct TieBound: AnalyzerPart {
+  let analyzer: Analyzer
+
+  /// nil if the two additional searches would not pay, or could find other rows.
+  func limit(of query: Query) -> TypedExpression? {
+    guard analyzer.appliesPolicies, let last = query.lastCountedRow, case .select(let select) = query.body,
+      select.isPlain,
+      case let keys = query.orderBy.filter({ !$0.expression.isRowIndependent }), let first = keys.first,
+      isIndexed(first.expression)
+    else { return nil }
+    let rows = Query(Select(targets: keys.map(\.expression), from: select.from, condition: select.condition))
+    var whole = rows
+    whole.limit = last
+    guard analyzer.rangeTable.canCopy(rows), !whole.isVolatile(analyzer.rangeTable),
+      QueryWalker.outerRelations(of: whole, analyzer.rangeTable).isEmpty
+    else { return nil }
+    var boundary = analyzer.rangeTable.copy(rows)
+    guard case .select(let sorted) = boundary.body, case .select(var ties) = analyzer.rangeTable.copy(rows).body else {
+      return nil
+    }
+    (boundary.orderBy, boundary.limit) = (zip(keys, sorted.targets).map { $0.by($1) }, .constant(.integer(1), .int8))
+    boundary.offset =
+      last.literal?.integerValue.map { .constant(.integer(max(0, $0 - 1)), .int8) }
+      ?? apply("max(0, $1 - $2)", last, .constant(.integer(1), .int8), .int8)
+    let id = analyzer.rangeTable.add(boundary, name: "*TIES*")
+    let tests = ties.targets.enumerated().compactMap { typing.keyEquality($1, analyzer.writes.column($0, of: id)) }
+      .map { TypedExpression.distinct($0.arguments[0], $0.arguments[1], isNegated: true, equality: $0.signature) }
+    guard tests.count == keys.count,
+      let count = catalog.functions(named: "count").first(where: { $0.argumentTypes.isEmpty })
+    else { return nil }
+    ties.targets = [
+      .aggregate(.init(signature: count, arguments: [], isStar: true, isDistinct: false, orderBy: [], type: .int8))
+    ]
+    (ties.from, ties.hasAggregates) = ([.relation(id)] + ties.from, true)
+    ties.condition = .all((ties.condition?.conjuncts ?? []) + tests)
+    return apply("($1 + $2)", last, .subquery(TypedSubquery(kind: .scalar, query: Query(ties))), .int8)
+  }
+
+  /// A guess, on which no result depends.
+  private func isIndexed(_ value: TypedExpression) -> Bool {
+    guard value.relations.count == 1, let id = value.relations.first else { return false }
+    switch analyzer.rangeTable[id].source {
+    case .subquery(let query):
+      guard case .select(let select) = query.body, query.limit == nil, query.offset == nil, select.isPlain else {
+        return false
+      }
+      return isIndexed(value.substituting(id, select.targets))
+    case .table(let table):
+      let parts = planner.image.indexes(of: table.id).filter(\.options.isOrdered).flatMap(\.parts)
+      guard case .column(_, let index, _) = value.unwrapped else { return parts.contains { $0.expression != nil } }
+      return parts.contains { $0.column == index + 1 }
+    default: return false
+    }
+  }
+}
+
+extension Select {
+  fileprivate var isPlain: Bool { !isGrouped && !hasWindows && distinct == .no }
+}
+
+extension Query {
+  /// The number of the last row that OFFSET and LIMIT count; 0 if LIMIT is 0.
+  fileprivate var lastCountedRow: TypedExpression? {
+    guard let limit else { return nil }
+    let offset = offset ?? .constant(.integer(0), .int8)
+    if let count = limit.literal?.integerValue, let skipped = offset.literal?.integerValue, min(count, skipped) >= 0 {
+      return .constant(.integer(count == 0 ? 0 : count + min(skipped, .max - count)), .int8)
+    }
+    let sql = """
+      (CASE WHEN $2 < 0 THEN pg_raise('2201X', 'OFFSET must not be negative') \
+      WHEN $1 < 0 THEN pg_raise('2201W', 'LIMIT must not be negative') WHEN $1 = 0 THEN 0 \
+      ELSE min(coalesce($1 + coalesce($2, 0), \(Int64.max)), \(Int64.max)) END)
+      """
+    return apply(sql, limit, offset, .int8)
+  }
+}
+
+private func apply(_ sql: String, _ left: TypedExpression, _ right: TypedExpression, _ type: SQLType) -> TypedExpression
+{
+  let signature = FunctionSignature(
+    kind: .function, name: "ties", argumentTypes: [.int8, .int8], resultType: type, implementation: .inline(sql))
+  return .call(TypedExpression.Call(signature: signature, arguments: [left, right], type: type))
 }

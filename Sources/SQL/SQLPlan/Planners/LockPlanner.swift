@@ -19,6 +19,7 @@ struct LockPlanner {
       rangeTable: rangeTable, planner: planner, query: locking, isMySQL: analyzer.mysql != nil)
     var plan = try queryPlanner.plan()
     (plan.locks, plan.rowLocks) = (locks, rows?.placed(by: queryPlanner))
+    plan.hidesWrites = locks != nil && planner.earlierRows?.areHidden(from: plan) == true
     // Without a condition, all rows are examined.
     guard locks != nil, query.plainSelect == nil, case .select(let select) = query.body,
       let condition = select.condition,
@@ -97,7 +98,7 @@ struct LockPlanner {
       let isFree = TypedExpression.call(
         TypedExpression.Call(signature: Self.isFree, arguments: [tablet] + keys, type: .bool))
       select.condition = select.condition.map { TypedExpression.and([$0, isFree]) } ?? isFree
-    case .subquery(var inner):
+    case .subquery(var inner) where rangeTable[id].functionResult == nil:
       guard let from = inner.plainSelect?.from,
         inner.limit == nil && inner.offset == nil || analyzer.origins[id].isBarrier,
         !rangeTable[id].isLateral

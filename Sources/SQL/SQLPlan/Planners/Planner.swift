@@ -27,6 +27,8 @@ package struct Planner: Sendable {
   var marksDomains = false
   /// See `forStoredText`.
   var readsStoredText = false
+  /// See `InlinedRows`.
+  var inlinesRows = true
   /// Set only for `StoredBody`.
   var bodyAnalyzers: BodyAnalyzers?
   /// Relations in the schema `VirtualRelation.given`, whose rows the executor has.
@@ -80,9 +82,18 @@ package struct Planner: Sendable {
         guard error.sqlState.rawValue.hasPrefix("42") || error.sqlState == .featureNotSupported else { throw error }
       }
     }
-    return statement.hasParts
-      ? try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
-      : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
+    do {
+      return statement.hasParts
+        ? try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
+        : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
+    } catch {
+      // A function's body may be supported by itself, but not as a subquery of this statement.
+      guard error.sqlState == .featureNotSupported, inlinesRows, image.functions.values.contains(where: \.returnsSet)
+      else { throw error }
+      var planner = self
+      planner.inlinesRows = false
+      return try planner.analyzeOnce(statement, text: text, parameterTypes: parameterTypes)
+    }
   }
 
   /// That of a statement or of a routine's expression.
@@ -190,7 +201,8 @@ package struct Planner: Sendable {
     case .select(let select):
       var plain = select
       plain.locking = []
-      let query = try analyzer.analyzeQuery(plain, parent: Scope(parent: nil))
+      var query = try analyzer.analyzeQuery(plain, parent: Scope(parent: nil))
+      if earlierRows?.isPart == true { query = RowPlaces.addingKeys(to: query, &analyzer.rangeTable, self) }
       try analyzer.checkParameters()
       analyzer.noteFrozenReads(of: query)
       let locks = LockPlanner(analyzer: analyzer)

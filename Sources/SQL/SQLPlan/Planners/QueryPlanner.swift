@@ -26,6 +26,7 @@ final class QueryPlanner {
     (image, rules, evaluate) = (planner.image, planner.session.rules, planner.evaluate)
     paths = PathPlanner(planner, rules: rules)
     var written = written
+    let given = RowPlaces.comparingKeys(in: given, &written, planner)
     var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
     let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
     var (walker, queryCount, hasRightOrFullJoin) = (QueryWalker(rangeTable: written), 0, false)

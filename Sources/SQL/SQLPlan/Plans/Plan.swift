@@ -223,6 +223,8 @@ package struct QueryPlan: Sendable {
   package var examinedRows: [QueryPlan] = []
   /// What to lock first under InnoDB's REPEATABLE READ, if the query is part of a write or computes an expression.
   package var readLocks: [ReadLock] = []
+  /// Set if it must not see what earlier parts of its statement have written. It then locks its rows only after it has read them.
+  package var hidesWrites = false
   /// What may run in its place: see `covered(for:)`.
   package var covered: CoveredQuery?
   package var estimate = RowEstimate()

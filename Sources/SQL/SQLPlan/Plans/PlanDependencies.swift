@@ -40,6 +40,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var access: [RequiredAccess] = []
   /// For the estimate of a split.
   package var uses: [TableUse] = []
+  /// Whether it reads a table that an earlier part changes. It must take its snapshot before that write, which may wait.
+  package var readsChangedTables = false
   /// Whether the statement is of MySQL's dialect.
   var isMySQL = false
   /// Whether a value is padded or rounded to a scale that the plan does not know, such as a decimal parameter's.

@@ -103,6 +103,14 @@ extension AnalyzedStatement {
       || plan.rules.hasLateSubquery
   }
 
+  /// Those of `searchedTables` that it needs to find unchanged, because it sees or locks their newest rows.
+  package var exposedTables: [ObjectID] {
+    var query = plan.source
+    if case .write(.rowwise(let plan)) = plan, let search = plan.search { query = search.query }
+    guard query?.hidesWrites == true else { return searchedTables }
+    return searchedTables.filter((plan.writes.map(\.table) + lockedTables).contains)
+  }
+
   /// The tables that its own plan reads while it locks rows.
   package var searchedTables: [ObjectID] {
     if case .write(.modify(let plan)) = plan { return [plan.relation.tableID] }

@@ -335,18 +335,11 @@ extension ExpressionAnalyzer {
     defer { analyzer.context.formerGeneration = outerGeneration }
     let collations = InlinedCollations(analyzer: analyzer, call: call)
     guard
-      let value = try? with(
-        zip(collations.arguments(), function.inputs.indices).map {
-          domains.declaring($0, as: call.domains[$1] ?? planner.image.resolved(function.inputs[$1].type))
-        },
-        named: function.inputs.map(\.name), label: function.name,
+      let value = try? inBody(
+        of: call,
         { () throws(SQLError) in
-          analyzer.routine.variables?.isBound = function.isBound
-          return try inStoredText { () throws(SQLError) in
-            let value = try analyze(expression, Scope(parent: nil))
-            if domains.has(value, call.result) { return value }
-            return try typing.coerce(value, to: call.result, .assignment)
-          }
+          let value = try analyze(expression, Scope(parent: nil))
+          return domains.has(value, call.result) ? value : try typing.coerce(value, to: call.result, .assignment)
         }),
       !value.hasSubquery, !value.callsRoutine, function.volatility == .volatile || !value.isVolatile
     else {
@@ -360,30 +353,45 @@ extension ExpressionAnalyzer {
         otherwise: nil, value.type))
   }
 
+  /// Analyses a part of the function's body, in which the arguments stand for its parameters.
+  func inBody<Result>(of call: RoutineCall, _ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
+    let inputs = call.function.inputs
+    let arguments = try InlinedCollations(analyzer: analyzer, call: call).arguments().enumerated().map {
+      domains.declaring($1, as: call.domains[$0] ?? planner.image.resolved(inputs[$0].type))
+    }
+    return try with(arguments, named: inputs.map(\.name), label: call.function.name) { () throws(SQLError) in
+      analyzer.routine.variables?.isBound = call.function.isBound
+      return try inStoredText(body)
+    }
+  }
+
   /// The rows of a call in FROM.
-  func rows(of call: RoutineCall, _ columns: [ColumnTypeAlias], at location: SourceLocation) throws(SQLError)
-    -> RangeTable.SetFunction
-  {
-    var call = call
+  func rows(of call: RoutineCall) -> RangeTable.SetFunction {
     analyzer.dependencies.runs(call.function, in: planner.image)
-    guard (call.result.oid == SQLType.record.oid && call.result.composite == nil) != columns.isEmpty else {
-      throw failure(
+    return analyzer.setFunction(.elements(call.expression(asSet: true)), of: call.result)
+  }
+}
+
+extension RoutineCall {
+  /// Takes the fields of a `record` from the list of columns after a call in FROM.
+  mutating func declare(_ columns: [ColumnTypeAlias], _ typing: TypeResolver, at location: SourceLocation)
+    throws(SQLError)
+  {
+    guard (result.oid == SQLType.record.oid && result.composite == nil) != columns.isEmpty else {
+      throw typing.failure(
         .syntaxError,
         "a column definition list is \(columns.isEmpty ? "required" : "only allowed") for functions returning \"record\"",
         at: location)
     }
-    if !columns.isEmpty {
-      call.result = .record(
-        of: try columns.map { (column) throws(SQLError) in .init(name: column.name, type: try typing.type(column.type))
-        })
-    }
-    return analyzer.setFunction(.elements(call.expression(asSet: true)), of: call.result)
+    guard !columns.isEmpty else { return }
+    result = .record(
+      of: try columns.map { (column) throws(SQLError) in .init(name: column.name, type: try typing.type(column.type)) })
   }
 }
 
 extension FunctionDefinition {
   /// The body as statements of SQL, also for an immutable `BEGIN RETURN …; END`; nil for other bodies in PL/pgSQL.
-  fileprivate var bodyAsSQL: String? {
+  var bodyAsSQL: String? {
     guard isProcedural else { return body.lowercased().hasPrefix("return") ? "SELECT " + body.dropFirst(6) : body }
     guard volatility == .immutable, !isMySQL, outputs.isEmpty else { return nil }
     var rest = body[...]

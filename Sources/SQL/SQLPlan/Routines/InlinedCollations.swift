@@ -9,8 +9,10 @@ struct InlinedCollations: AnalyzerPart {
   /// The name of a call that does not take its operand's collation. No SQL text spells it.
   static let boundary = "own collation"
 
-  /// Older functions keep their results, which indexes and generated columns may store.
-  private var applies: Bool { call.function.level >= StoredGeneration.inlinedCollations && mysql == nil }
+  /// Older functions keep their results, which indexes and generated columns may store. Nothing stores a set.
+  private var applies: Bool {
+    (call.function.level >= StoredGeneration.inlinedCollations || call.function.returnsSet) && mysql == nil
+  }
 
   /// CREATE FUNCTION has fixed the collations in a body with RETURN or BEGIN ATOMIC. Other bodies follow the call.
   func arguments() throws(SQLError) -> [TypedExpression] {
@@ -32,7 +34,7 @@ struct InlinedCollations: AnalyzerPart {
   private func given() throws(SQLError) -> [TypedExpression] { try call.arguments.map(typing.collated) }
   private func collation() throws(SQLError) -> TextCollation? { try typing.collations(of: given()).first }
 
-  private func implicit(_ collation: TextCollation?, on operand: TypedExpression) throws(SQLError) -> TypedExpression {
+  func implicit(_ collation: TextCollation?, on operand: TypedExpression) throws(SQLError) -> TypedExpression {
     let value = try typing.collated(operand)
     guard value.isCollatable, value.type.collation != collation || value.hasExplicitCollation else { return operand }
     return typing.call(

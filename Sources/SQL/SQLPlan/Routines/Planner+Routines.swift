@@ -239,7 +239,7 @@ extension Analyzer {
     let id = rangeTable.add(
       .init(
         name: "call", columns: [.init(name: "call", type: routine.result)],
-        source: .setFunction(try expressions.rows(of: routine, [], at: -1))))
+        source: .setFunction(expressions.rows(of: routine))))
     let fields = typing.columns(of: writes.column(0, of: id)) ?? scopeColumns(id)
     return Query(Select(targets: fields.map(\.expression), from: [.relation(id)]), names: fields.map(\.name))
   }

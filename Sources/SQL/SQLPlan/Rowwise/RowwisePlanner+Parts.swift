@@ -67,6 +67,8 @@ extension RowwisePlanner {
       rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query, isMySQL: analyzer.mysql != nil)
     var plan = try planner.plan()
     plan.readLocks = readLocks
+    plan.hidesWrites =
+      conflictClause == nil && analyzer.planner.earlierRows?.areHidden(from: plan, target: table.id) == true
     if given[0].event == .update, joined.isEmpty { plan = plan.lockingOnlyRepeatableReads }
     let rowLocks =
       locks.isEmpty || image.featureLevel < FeatureLevel.rowLocks

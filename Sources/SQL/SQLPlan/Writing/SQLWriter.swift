@@ -412,6 +412,8 @@ struct SQLWriter {
       : "(SELECT CASE WHEN count(*) = 0 THEN 0 WHEN max(t) = 1 THEN 1 WHEN count(t) < count(*) THEN NULL ELSE 0 END FROM (\(source)))"
   }
 
+  static let secondRowError = "pg_raise('21000', 'more than one row returned by a subquery used as an expression')"
+
   private mutating func subquery(_ subquery: TypedSubquery) throws(SQLError) -> SQLText {
     let (outerWeight, wasInSource) = (exchange(&heaviest, with: 0), exchange(&isInSource, with: false))
     defer { (heaviest, isInSource) = (max(outerWeight, heaviest + subquery.wrapperWeight), wasInSource) }
@@ -419,8 +421,7 @@ struct SQLWriter {
     case .exists: return try exists(subquery.query)
     case .scalar:
       if subquery.query.hasOneRowAtMost { return "(\(try query(subquery.query)))" }
-      return "(SELECT CASE WHEN count(*) > 1 THEN pg_raise('21000', "
-        + "'more than one row returned by a subquery used as an expression') ELSE max(c1) END "
+      return "(SELECT CASE WHEN count(*) > 1 THEN \(trusted: Self.secondRowError) ELSE max(c1) END "
         + "FROM (SELECT c1 FROM (\(try query(subquery.query))) LIMIT 2))"
     case .array:
       let element = subquery.query.columns[0].type

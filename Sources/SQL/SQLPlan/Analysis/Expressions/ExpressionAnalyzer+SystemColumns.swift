@@ -51,6 +51,7 @@ extension ExpressionAnalyzer {
     if image.rowKey(of: table.id) == nil, table.partitioning != nil || image.isSplit(table.id) {
       parts.append(hidden(RangeTable.tabletColumn, .int8, of: id, table))
     }
+    analyzer.rangeTable.placeKeys[table.id] = parts.compactMap { typing.keyEquality($0, $0) }
     if parts.count == 1, [.int2, .int4, .int8].contains(parts[0].type) {
       return typing.call("ctid", parts, .tid, .inline("$1"))
     }
@@ -76,5 +77,13 @@ extension ExpressionAnalyzer {
       analyzer.rangeTable.extend(id, with: [RangeTable.Column(name: name, type: type, isNotNull: true)])
     }
     return .column(relation: id, index: known ?? analyzer.rangeTable[id].columns.count - 1, type)
+  }
+}
+
+extension TypeResolver {
+  /// The built-in `=` for two values of one type; nil if there is none.
+  func keyEquality(_ left: TypedExpression, _ right: TypedExpression) -> TypedExpression.Call? {
+    let test = try? analyzer.inDialect(nil) { () throws(SQLError) in try operatorCall(["="], left, right, at: -1) }
+    return if case .call(let call)? = test, call.signature.name == "=" { call } else { nil }
   }
 }
