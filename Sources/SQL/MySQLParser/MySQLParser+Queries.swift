@@ -263,10 +263,12 @@ extension MySQLParser {
       (alias, table.name) = (table.name, common)
     }
     if take("as") || isAtAlias { alias = try name() }
-    // SQLite chooses its indexes itself.
-    while take(any: "use", "force", "ignore") != nil {
-      while token.kind == .word { place += 1 }
-      _ = try enclosed(mayBeEmpty: true) { try $0.word() }
+    while let kind = take(any: "use", "force", "ignore").flatMap(IndexHint.Kind.init) {
+      guard take(any: "index", "key") != nil else { throw unexpected() }
+      let purpose: IndexHint.Purpose? =
+        take("for", "join") ? .search : take("for", "order", "by") || take("for", "group", "by") ? .order : nil
+      table.indexHints.append(
+        IndexHint(kind: kind, purpose: purpose, names: try enclosed(mayBeEmpty: true) { try $0.word() }))
     }
     return .table(table, alias: alias.map { TableAlias(name: $0) })
   }

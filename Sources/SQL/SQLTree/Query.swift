@@ -113,6 +113,7 @@ package struct RelationName: Sendable, Hashable {
   package var includesDescendants: Bool
   /// True for MySQL's `t PARTITION (p)`. `name` is then that of the partition's table.
   package var isSelectedPartition = false
+  package var indexHints: [IndexHint] = []
   package var location: SourceLocation
   package init(
     catalog: String? = nil, schema: String? = nil, name: String, includesDescendants: Bool = true,
@@ -123,6 +124,22 @@ package struct RelationName: Sendable, Hashable {
     self.name = name
     self.includesDescendants = includesDescendants
     self.location = location
+  }
+}
+
+/// MySQL's `FORCE INDEX FOR ORDER BY (names)` and the like.
+package struct IndexHint: Sendable, Hashable {
+  package enum Kind: String, Sendable { case use, force, ignore }
+  /// FOR JOIN; FOR ORDER BY or FOR GROUP BY.
+  package enum Purpose: Sendable { case search, order }
+
+  package var kind: Kind
+  /// nil: both.
+  package var purpose: Purpose?
+  package var names: [String]
+
+  package init(kind: Kind, purpose: Purpose?, names: [String]) {
+    (self.kind, self.purpose, self.names) = (kind, purpose, names)
   }
 }
 

@@ -168,6 +168,7 @@ extension Analyzer {
       dependencies.isPopulated[table.id] = planner.image.materializedViews[table.id]?.isPopulated
       id = try addReadTable(table, with: descendants(of: table, name), name: name.name)
       rangeTable.setAlias(alias?.name, of: id)
+      try applyHints(of: name, to: id)
     case .relation(.view(let view)): id = try addView(view, name: name.name, at: name.location)
     case .relation(.sequence(let sequence)): id = addSequence(sequence)
     case .relation(.index):

@@ -43,6 +43,7 @@ struct RangeTable {
     var indexes = TableIndexes()
     /// For a table: the order into which the compute node brings its rows before it joins them (`KeepScanOrder`).
     var scanOrder: [SortKey] = []
+    var hints: IndexHints?
     /// For a table in MySQL's EXPLAIN.
     var alias: String?
     /// For a subquery that is the body of a function: the type of its rows.
@@ -113,6 +114,8 @@ struct RangeTable {
   mutating func replace(_ id: Int, _ source: Source) { entries[id].source = source }
 
   mutating func setAlias(_ alias: String?, of id: Int) { entries[id].alias = alias }
+
+  mutating func setHints(_ hints: IndexHints, of id: Int) { entries[id].hints = hints }
 
   mutating func makeLateral(_ id: Int) { entries[id].isLateral = true }
 

@@ -26,7 +26,7 @@ struct LocalSteps: Sendable {
       if select.isGrouped { add("Aggregate", title: select.groupBy.isEmpty ? nil : "GroupAggregate") }
       rest = rest.with(Select(targets: select.targets, from: select.from, condition: select.condition))
       guard rest.ownRelations.count > 1 else { return }
-      let conjuncts = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
+      let conjuncts = select.conditions.flatMap(\.conjuncts)
       let isHashed = conjuncts.contains {
         if case .call(let call) = $0 { call.signature.isNativeEquality && $0.relations.count > 1 } else { false }
       }

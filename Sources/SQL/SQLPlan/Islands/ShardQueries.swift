@@ -22,6 +22,10 @@ struct ShardQueries {
       rangeTable: rangeTable, image: image, rules: rules, predicates: predicates, planned: planned, paths: paths)
   }
 
+  func rewriter(by rules: Set<Rule>? = nil) -> Rewriter {
+    Rewriter(rangeTable: rangeTable, image: image, rules: rules ?? self.rules, paths: paths)
+  }
+
   func placement(_ colocation: Colocation) -> Placement {
     Placement(
       relations: colocation.tables.compactMap(planned.firstIndex),
@@ -38,7 +42,7 @@ struct ShardQueries {
   ///   - tables: in the order of their slots.
   ///   - getsKeys: the keys of other inputs may be added to its conditions.
   func writer(for query: inout Query, tables: [Int], getsKeys: Bool = false) -> SQLWriter {
-    let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
+    let rewriter = self.rewriter()
     if !getsKeys { query = preparingForIndexes(query, rewriter) }
     return with(rewriter.rangeTable).shardWriter(for: &query, tables: tables)
   }
@@ -48,26 +52,27 @@ struct ShardQueries {
     let keys = rules.contains(.pushConditions) ? UnionKeys(shards: self).conditions(in: root) : [:]
     let predicates = predicates.merging(keys, uniquingKeysWith: +)
     return rewriter.rewrite(root) { given, isRoot in
-      let rangeTable = rewriter.rangeTable
-      let query = isRoot ? given : adding(predicates, to: given, rangeTable)
-      let extremes = ProbeExtremes(paths: paths, rangeTable: rangeTable)
-      if rules.contains(.probeExtremes), let probes = extremes.apply(to: query) { return probes }
+      let query = isRoot ? given : adding(predicates, to: given, rewriter)
+      if rules.contains(.probeExtremes), let probes = ProbeExtremes(rewriter: rewriter).apply(to: query) {
+        return probes
+      }
       guard rules.contains(.splitLimit) else { return query }
-      return LimitDistinctKeys(paths: paths, rangeTable: rangeTable).apply(to: query) ?? query
+      return LimitDistinctKeys(rewriter: rewriter).apply(to: query) ?? LimitNullableKeys(rewriter: rewriter).apply(
+        to: query)
+        ?? query
     }
   }
 
   /// Gives a subquery those conditions of the queries around it by which an index can be searched.
-  private func adding(_ predicates: [Int: [TypedExpression]], to query: Query, _ rangeTable: RangeTable) -> Query {
+  private func adding(_ predicates: [Int: [TypedExpression]], to query: Query, _ rewriter: Rewriter) -> Query {
     guard case .select(var select) = query.body else { return query }
     let known = ([select.condition].compactMap(\.self) + select.from.flatMap(\.conditions)).flatMap(\.conjuncts)
     var added: [TypedExpression] = []
     for id in select.from.filterable.sorted() {
       guard let pushed = predicates[id]?.filter({ !known.contains($0) }), !pushed.isEmpty,
-        let table = paths.table(id, rangeTable)
+        let table = rewriter.paths(of: id, where: pushed)
       else { continue }
-      let searched = TablePaths(table, where: pushed, reading: nil, rangeTable).indexedConditions.map(\.source)
-      added += Set(searched).sorted().map { pushed[$0] }
+      added += Set(table.indexedConditions.map(\.source)).sorted().map { table.conjuncts[$0] }
     }
     guard !added.isEmpty else { return query }
     select.condition = .all((select.condition?.conjuncts ?? []) + added)
@@ -78,7 +83,7 @@ struct ShardQueries {
     let slots = Dictionary(uniqueKeysWithValues: tables.enumerated().map { ($1, SQLWriter.TableName.slot($0)) })
     let used = QueryParts(of: query, rangeTable).usedColumns
     var writer = writer(for: &query, at: .storage, tables: slots, usedColumns: used)
-    (writer.paths, writer.usedColumns) = (paths, used)
+    (writer.paths, writer.usedColumns) = (paths, used.merging(query.ownRelations.map { ($0, []) }) { own, _ in own })
     // A shard's nodes know formulas if the cluster has reached this level.
     if image.featureLevel < FeatureLevel.numericFormulas { writer.fusesArithmetic = false }
     for id in tables {
@@ -99,7 +104,7 @@ struct ShardQueries {
   func writer(
     for query: inout Query, at place: SQLWriter.Place, tables: [Int: SQLWriter.TableName], usedColumns: [Int: Set<Int>]
   ) -> SQLWriter {
-    let (rewriter, isLocal) = (Rewriter(rangeTable: rangeTable, image: image, rules: rules), place == .compute)
+    let (rewriter, isLocal) = (self.rewriter(), place == .compute)
     if rules.contains(.splitFullJoins), rangeTable.entries.count > 1 {
       let split = SplitFullJoins(rewriter, usedColumns: usedColumns, isLocal: isLocal)
       query = rewriter.rewrite(query) { query, _ in split.apply(to: query) }

@@ -76,8 +76,8 @@ struct BreakTies {
     var first = cut?.relation ?? preferred
     if cut == nil, let key = sorted.first {
       guard let id = key.expression.relations.min(),
-        let index = IndexSearch(id, rangeTable, rewriter.image, predicates: []),
-        Self.isColumn(key.expression) || index.isIndexed(key.expression)
+        let table = rewriter.pathPlanner.table(id, rangeTable),
+        Self.isColumn(key.expression) || table.isIndexed(key.expression)
       else { return nil }
       first = id
     }
@@ -134,7 +134,8 @@ struct BreakTies {
 
   /// Shards then return no key for a row, so only its values can order it.
   private func isGroupedByShards(_ query: Query) -> Bool {
-    let copy = Rewriter(rangeTable: rangeTable, image: rewriter.image, rules: rewriter.rules)
+    let copy = Rewriter(
+      rangeTable: rangeTable, image: rewriter.image, rules: rewriter.rules, paths: rewriter.pathPlanner)
     return copy.rules.contains(.splitAggregates)
       && SplitAggregates(rewriter: copy, spelling: nil).apply(to: query) != nil
   }
@@ -186,7 +187,7 @@ struct BreakTies {
   private func isCheapToSort(_ loops: NestedLoops, _ ties: TieKeys, from first: Int) -> Bool {
     let conditions = loops.order.flatMap(ties.conditions)
     let multiplying = loops.order.count {
-      isTable($0) && ScanOrder($0, conditions, unread: [$0], rangeTable, rewriter.image)?.findsOneRow != true
+      rewriter.paths(of: $0, where: conditions)?.findsOneRow(before: []) == false
     }
     return multiplying <= 1
       && loops.order.dropFirst().allSatisfy { id in

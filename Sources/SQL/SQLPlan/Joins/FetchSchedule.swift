@@ -204,10 +204,12 @@ package struct FetchSchedule {
       let rows = max(narrowing.estimate?.rows ?? .infinity, Double(Self.fewRows + 1))
       return isNarrowed || narrowsOthers(input, rows: rows) ? .largeButNarrowed : .large
     }
-    if let (rows, _) = estimate(input) {
+    if let (rows, cost) = estimate(input) {
       if hasWidened, prefixRows != nil, rows <= NestedLoops.fewRows { return .few }
       guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
-      return rows <= Double(Self.fewRows) && prefixRows != nil ? .few : .many
+      // A long search for few rows waits until the prefix has grown to a like cost.
+      let isCheap = prefixRows.map { cost <= Double(max(Self.fewRows, $0 * Self.growth)) } == true
+      return rows <= Double(Self.fewRows) && isCheap ? .few : .many
     }
     if narrowing.isIsland || isBatched(input, usable) { return isNarrowed ? .largeButNarrowed : .large }
     if narrowing.filter == .indexed || few.contains(where: { $0.link.access <= .indexed }) { return .indexed }

@@ -29,8 +29,8 @@ struct TieKeys {
   /// - Parameter unread: this relation and the later ones.
   func keys(_ id: Int, unread: some Sequence<Int>, after sorted: [SortKey]) -> [SortKey] {
     if let (key, tablet) = identity(id) {
-      let scan = ScanOrder(id, conditions(id), unread: Set(unread), rewriter.rangeTable, rewriter.image, key: key)
-      let keys = scan?.keys(after: sorted, reading: nil) ?? []
+      let table = rewriter.paths(of: id, where: conditions(id))
+      let keys = ScanOrder(table, before: Set(unread), sortedBy: sorted, standIn: key)?.keys ?? []
       return keys.isEmpty ? [] : keys + [tablet].compactMap(\.self).map(SortKey.init(ascending:))
     }
     guard isUnsortedSubquery(id) else { return [] }

@@ -33,7 +33,7 @@ struct LookupPlanner {
     (self.shards, self.shared) = (shards, shared)
     // These rules would move the columns that the arguments of lookups name.
     let rules = rules.subtracting([.groupJoins, .joinSubqueries])
-    rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: rules)
+    rewriter = shards.rewriter(by: rules)
     self.scanOrder = scanOrder(rewriter)
     let narrowing = NarrowingPlanner(shards: shards.with(rangeTable), query: ordinary, links: [])
     prefixTable = locksGaps ? nil : narrowing.prefixTable()?.id

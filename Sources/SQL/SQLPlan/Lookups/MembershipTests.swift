@@ -30,9 +30,7 @@ struct MembershipTests {
     else { return nil }
     let ignoresNulls = isFilter && !isAll || rewriter.rangeTable[id].columns[place].isNotNull
     let condition = TypedExpression.inList(column, tests, isNegated: false)
-    guard IndexSearch(id, rewriter.rangeTable, rewriter.image, predicates: [])?.best([condition]) != nil else {
-      return nil
-    }
+    guard rewriter.paths(of: id, where: [condition])?.search(before: []) != nil else { return nil }
     return NestedLoops.Search(
       relation: id, conditions: [condition], conjuncts: [whole],
       first: NestedLoops.FirstRows(orders: [[]], counts: [.constant(.integer(1))]), rows: 1, tested: tests[0],

@@ -10,8 +10,9 @@ struct NestedLoops {
     /// The conjuncts of the query from which these come.
     var conjuncts: [TypedExpression]
     var first: FirstRows?
-    /// An estimate for one lookup, without `first`: see `IndexSearch.rows`.
+    /// An estimate for one lookup, without `first`; nil if the table's size is unknown.
     var rows: Double?
+    var findsOneRow = false
     /// See `MembershipTests`.
     var tested: TypedExpression?
     /// For `tested`: finds a row that makes the test NULL.
@@ -67,7 +68,9 @@ struct NestedLoops {
   private var inner: [TypedExpression] = []
   /// The conditions of left joins, by their right sides.
   private var left: [Int: [TypedExpression]] = [:]
-  private var indexes: [Int: IndexSearch] = [:]
+  /// The paths of each table under its `ties`, followed by its own conditions; and the best by the latter alone.
+  private var tables: [Int: TablePaths] = [:]
+  private var ownSearches: [Int: AccessPath] = [:]
   private var ties: [Int: [Tie]] = [:]
 
   init?(_ query: Query, demand: Demand, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]) {
@@ -79,8 +82,11 @@ struct NestedLoops {
     inner += select.condition?.conjuncts ?? []
     var pending = query.ownRelations
     for id in pending {
-      indexes[id] = IndexSearch(id, rewriter.rangeTable, rewriter.image, predicates: own(id))
-      if indexes[id] != nil { ties[id] = conjuncts(on: id).flatMap { ties(of: $0, id) } }
+      guard case .table = rewriter.rangeTable[id].source else { continue }
+      let found = conjuncts(on: id).flatMap { ties(of: $0, id) }
+      ties[id] = found
+      tables[id] = rewriter.pathPlanner.paths(of: id, where: found.map(\.condition) + own(id), rewriter.rangeTable)
+      ownSearches[id] = rewriter.paths(of: id, where: own(id))?.ownSearch
     }
     let first: FirstRows? =
       if case .result(let isExistence, _) = demand {
@@ -155,11 +161,11 @@ struct NestedLoops {
   mutating func limitPartners(except prefixTable: Int?) {
     guard query.limit != nil else { return }
     for (place, id) in order.enumerated().dropFirst() {
-      guard let index = indexes[id], !searches.contains(where: { $0.relation == id && $0.first != nil }),
+      guard let table = tables[id]?.table, !searches.contains(where: { $0.relation == id && $0.first != nil }),
         left[id] == nil || !inner.contains(where: { named(by: $0).contains(id) }),
         let first = firstRows(of: id, before: order[(place + 1)...], isExistence: false),
         var found = search(id, without: Set(order[place...]), first: first),
-        (found.rows ?? 0) * index.estimates.share(own(id)) > Self.fewRows
+        (found.rows ?? 0) * table.estimates.share(own(id)) > Self.fewRows
       else { continue }
       if id == prefixTable, found.conjuncts.allSatisfy(BreakTies.isJoinOfColumns) { continue }
       found.first?.orders[0] += rewriter.rangeTable[id].scanOrder
@@ -170,8 +176,10 @@ struct NestedLoops {
   /// The tables in which one row has many partners, and which no LIMIT shortens.
   var multiplyingTables: [Int] {
     searches.filter { search in
-      guard search.first == nil, search.relation != order[0], let index = indexes[search.relation] else { return false }
-      return (search.rows ?? 0) * index.estimates.share(own(search.relation)) > Self.fewRows
+      guard search.first == nil, search.relation != order[0], let table = tables[search.relation]?.table else {
+        return false
+      }
+      return (search.rows ?? 0) * table.estimates.share(own(search.relation)) > Self.fewRows
     }.map(\.relation)
   }
 
@@ -179,7 +187,7 @@ struct NestedLoops {
   mutating func pagePartners(isExistence: Bool) -> Bool {
     guard case let tables = multiplyingTables, !tables.isEmpty,
       isStart(order[0]) || searches.contains(where: { $0.relation == order[0] })
-        || indexes[order[0]]?.estimates.rows ?? 0 <= Self.fewRows,
+        || self.tables[order[0]]?.table.estimates.rows ?? 0 <= Self.fewRows,
       Paging.admits(query, select, rewriter.rangeTable),
       QueryWalker.outerRelations(of: query, rewriter.rangeTable).isEmpty
     else { return false }
@@ -188,7 +196,7 @@ struct NestedLoops {
       let anyRows = Paging(order: [], boundary: .init(owner: order[0], tests: []))
       // A left join must not pad a row whose partners are on a later page.
       guard left[id] == nil || ties[id]?.filter(\.isExact).map(\.conjunct) == conjuncts(on: id),
-        let paging = isExistence && !select.isGrouped && !select.hasWindows && indexes[order[0]] != nil
+        let paging = isExistence && !select.isGrouped && !select.hasWindows && self.tables[order[0]] != nil
           ? anyRows : sortedPartners(at: place),
         let paged = search(id, without: Set(order[place...]), first: FirstRows(paging, of: id, for: query))
       else { continue }
@@ -264,48 +272,48 @@ struct NestedLoops {
 
   /// Whether values of other relations could not make it much cheaper.
   private func isStart(_ id: Int) -> Bool {
-    guard let index = indexes[id] else { return true }
-    return index.best(own(id)).map { $0.rows <= (index.estimates.isAnalyzed ? Self.fewRows : 1) } == true
+    guard let table = tables[id]?.table else { return true }
+    return ownSearches[id].map { $0.isUnique || table.estimates.isAnalyzed && $0.rows <= Self.fewRows } == true
   }
 
   /// The least is the best table to begin with.
   private func rank(_ id: Int) -> (Int, Double) {
-    guard let index = indexes[id] else { return (0, 0) }
-    if let match = index.best(own(id)) { return (0, match.rows) }
+    guard let table = tables[id]?.table else { return (0, 0) }
+    if let search = ownSearches[id] { return (0, search.rows) }
     if id == pagedTable { return (1, 0) }
     let sorted =
       query.orderBy.first?.expression ?? select.groupBy.first
       ?? (Paging.resultOrder(query, select).isEmpty ? select.rowOrder.first?.expression : nil)
     if query.limit != nil || stopsEarly, sorted?.relations == [id] { return (1, 0) }
-    return (search(id, without: [], first: nil) == nil ? 2 : 3, index.estimates.estimate(own(id)).rows)
+    return (search(id, without: [], first: nil) == nil ? 2 : 3, table.estimates.estimate(own(id)).rows)
   }
 
   private func search(_ id: Int, without unknown: Set<Int>, first: FirstRows?) -> Search? {
-    guard let index = indexes[id] else { return nil }
-    let usable = (ties[id] ?? []).filter { $0.needed.isDisjoint(with: unknown) }
-    let match = index.best(usable.map(\.condition) + own(id))
-    var used = usable.filter { match?.conditions.contains($0.condition) == true }
+    guard let table = tables[id], let all = ties[id] else { return nil }
+    let places = all.indices.filter { all[$0].needed.isDisjoint(with: unknown) }
+    let (usable, path) = (places.map { all[$0] }, table.search(before: unknown))
+    var used = places.filter { path?.sources.contains($0) == true }.map { all[$0] }
     // An equality without an index is better left to the compute node's hash table.
-    let isHashed = usable.contains { index.compared(by: $0.condition)?.isEquality == true }
+    let isHashed = table.conditions.contains { places.contains($0.source) && $0.kind.isPoint && !$0.isImplied }
     guard !used.isEmpty || first != nil && !isHashed else { return nil }
     let conjuncts = (used.isEmpty ? usable : used).map(\.conjunct)
     if first != nil { used = usable }
     return Search(
       relation: id, conditions: used.map(\.condition), conjuncts: conjuncts, first: first,
-      rows: index.rows(of: match),
+      rows: table.table.likelyRows(of: path), findsOneRow: table.findsOneRow(before: unknown),
       replaced: used.filter(\.isExact).map(\.conjunct).filter(\.hasSubquery))
   }
 
   private func pagedSearch(_ id: Int) -> Search? {
-    guard !isStart(id), left[id] == nil, let index = indexes[id],
-      var paging = Paging(query, select, table: id, index, rewriter.rangeTable)
+    guard !isStart(id), left[id] == nil, let table = tables[id]?.table,
+      var paging = Paging(query, select, table, rewriter.rangeTable)
     else { return nil }
     let earlier = order.prefix { $0 != id }
     paging.isInnerLoop = paging.followsLoops && !earlier.isEmpty
     // Join keys would fetch all partners of the subquery's rows, so a table without statistics counts as large.
     let isAssumedLarge =
-      !index.knowsSize && select.isOrdered && earlier.count == 1 && hasLimit(order[0]) && !hasOneRow(id)
-    guard earlier.isEmpty || index.knowsSize || isAssumedLarge || paging.isInnerLoop && conjuncts(on: id).isEmpty,
+      !table.knowsSize && select.isOrdered && earlier.count == 1 && hasLimit(order[0]) && !hasOneRow(id)
+    guard earlier.isEmpty || table.knowsSize || isAssumedLarge || paging.isInnerLoop && conjuncts(on: id).isEmpty,
       paging.order.isEmpty || paging.isInnerLoop || earlier.allSatisfy(hasOneRow)
     else { return nil }
     var found = search(id, without: Set(order).subtracting(earlier), first: FirstRows(paging, of: id, for: query))
@@ -318,8 +326,8 @@ struct NestedLoops {
   }
 
   private func hasOneRow(_ id: Int) -> Bool {
-    let match = indexes[id]?.best(own(id) + (searches.first { $0.relation == id }?.conditions ?? []))
-    return match?.rows == 1 && match?.conditions.allSatisfy { if case .call = $0 { true } else { false } } == true
+    searches.first { $0.relation == id }?.findsOneRow == true
+      || tables[id].map { $0.findsOneRow(before: $0.partners) } == true
   }
 
   // MARK: Conditions

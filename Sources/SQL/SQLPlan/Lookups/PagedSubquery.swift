@@ -29,7 +29,7 @@ struct PagedSubquery {
         inner.targets.count == rangeTable[id].columns.count,
         case let own = keys.map({ $0.by($0.expression.substituting(id, inner.targets)) }),
         case .column(let table, _, _) = own[0].expression, inner.from.filterable.contains(table),
-        let index = IndexSearch(table, rangeTable, rewriter.image, predicates: []), index.isIndexed(own[0].expression),
+        rewriter.pathPlanner.table(table, rangeTable)?.isIndexed(own[0].expression) == true,
         case let order = zip(own, keys).prefix(while: { $0.isMergedColumn(of: [table]) && $0.type == $1.type }),
         !order.isEmpty
       else { continue }

@@ -32,18 +32,18 @@ struct Paging {
   }
 
   /// nil if later rows of the table could change or precede the first rows of the result.
-  init?(_ query: Query, _ select: Select, table id: Int, _ index: IndexSearch, _ rangeTable: RangeTable) {
+  init?(_ query: Query, _ select: Select, _ table: IndexedTable, _ rangeTable: RangeTable) {
     guard Self.admits(query, select, rangeTable) else { return nil }
+    let (id, estimates) = (table.relation, table.estimates)
     let windows = select.outputs(query).flatMap(\.windows)
     func isMerged(_ key: SortKey) -> Bool {
       guard key.expression.relations == [id], key.type.isMergedAsStored else { return false }
       return if case .column = key.expression { true } else {
-        key.expression.isPushable && (select.distinct == .all || index.isIndexed(key.expression))
+        key.expression.isPushable && (select.distinct == .all || table.isIndexed(key.expression))
       }
     }
     var wanted = Self.resultOrder(query, select)
     if wanted.isEmpty, !select.isOrdered { wanted = rangeTable[id].scanOrder }
-    let estimates = index.estimates
     let hasOneRowPerGroup = estimates.identifiesRow(select.groupBy, rangeTable)
     var keys = Array(
       wanted.prefix { key in
@@ -63,10 +63,10 @@ struct Paging {
       // Shards should aggregate large groups themselves.
       let groups = keys.compactMap { estimates.column($0.expression) }.map(estimates.distinctValues).reduce(1, *)
       let areSmall = hasOneRowPerGroup || estimates.rows <= groups * (estimates.isAnalyzed ? NestedLoops.fewRows : 1)
-      guard let first = keys.first, case let isIndexed = index.isIndexed(first.expression),
+      guard let first = keys.first, case let isIndexed = table.isIndexed(first.expression),
         areSmall
           ? select.having == nil || isIndexed
-          : isIndexed && index.knowsSize && Self.takesFew(of: groups, query)
+          : isIndexed && table.knowsSize && Self.takesFew(of: groups, query)
       else { return nil }
     }
     // Most windows need all peers of a row. Otherwise a page may end wherever the order of the rows allows.
@@ -78,7 +78,7 @@ struct Paging {
       !finer.isEmpty && finer.starts(with: wanted)
       && (wanted.isEmpty || windows.allSatisfy { $0.followsRows(by: finer, query, select) })
     order = isRefined ? finer : keys
-    isIndexed = order.first.map { index.isIndexed($0.expression) } ?? false
+    isIndexed = order.first.map { table.isIndexed($0.expression) } ?? false
     keepsTies =
       keys.count < wanted.count || order.count < rowOrder.count || select.isGrouped || !windows.isEmpty
       || !rangeTable[id].scanOrder.isEmpty

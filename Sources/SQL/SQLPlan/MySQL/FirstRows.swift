@@ -56,7 +56,7 @@ struct FirstRows {
 
   /// What GROUP BY determines by equalities and primary keys. Shards can still group by these.
   func fixedInGroups(_ select: Select) -> Set<TypedExpression> {
-    let conditions = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
+    let conditions = select.conditions.flatMap(\.conjuncts)
     var (fixed, count) = (Set(select.groupBy), -1)
     while count < fixed.count {
       count = fixed.count

@@ -41,7 +41,7 @@ struct GroupTable {
   }
 
   private mutating func collect(_ select: Select) {
-    for condition in select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self) {
+    for condition in select.conditions {
       for conjunct in condition.conjuncts {
         switch conjunct.unwrapped {
         case .call(let call) where call.signature.name == "=": equalities.append(call.arguments.map(resolved))

@@ -9,7 +9,7 @@ struct JoinOrders {
   init(of root: Query, _ shards: ShardQueries) {
     self.shards = shards
     guard shards.planned.count > 1, shards.rules.contains(.orderJoins) else { return }
-    let rewriter = Rewriter(rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules)
+    let rewriter = shards.rewriter()
     var (walker, joins) = (QueryWalker(rangeTable: shards.rangeTable), [Query]())
     walker.onQuery = { if $0.ownRelations.count > 1 { joins.append($0) } }
     walker.walk(root)
@@ -54,7 +54,7 @@ struct JoinOrders {
   }
 }
 
-/// Weighs the orders of a join much as SQLite does: all tables are equally large, and an equality finds few rows in an index.
+/// Weighs the orders of a join so that ANALYZE seldom changes them: all tables are equally large, and an equality finds few rows in an index.
 private struct JoinCosts {
   private static let maximumTables = 8
   private static let tableRows = 1_000_000.0
@@ -68,6 +68,7 @@ private struct JoinCosts {
   private let shards: ShardQueries
   private let conjuncts: [TypedExpression]
   private let inner: [Int]
+  private let tables: [Int: TablePaths]
   /// The right sides of left joins, which come last.
   private let padded: [Int]
   /// The first inner relation that SQLite computes as a whole because of its LIMIT or set operation.
@@ -79,8 +80,10 @@ private struct JoinCosts {
     (inner, padded) = (relations.filter(preserved.contains), relations.filter { !preserved.contains($0) })
     let written =
       select.joinConditions?.inner
-      ?? (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
-    conjuncts = (written + inner.flatMap { shards.predicates[$0] ?? [] }).withoutRepeats
+      ?? select.conditions.flatMap(\.conjuncts)
+    let conjuncts = (written + inner.flatMap { shards.predicates[$0] ?? [] }).withoutRepeats
+    self.conjuncts = conjuncts
+    tables = inner.reduce(into: [:]) { $0[$1] = shards.paths.paths(of: $1, where: conjuncts, shards.rangeTable) }
     subquery = inner.first {
       guard case .subquery(let query) = shards.rangeTable[$0].source, !shards.rangeTable[$0].isLateral,
         !query.hasOneRowAtMost
@@ -89,7 +92,7 @@ private struct JoinCosts {
     }
   }
 
-  /// False if SQLite may know a better order: an index could replace a sort, or serve a condition that `ScanOrder` does not know.
+  /// False if SQLite may know a better order: an index could replace a sort, or serve a condition that `step` does not weigh.
   func isReliable(for query: Query) -> Bool {
     guard case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin),
       select.joinConditions != nil, (2...Self.maximumTables).contains(inner.count),
@@ -98,11 +101,12 @@ private struct JoinCosts {
     let sorted = query.limit == nil ? [] : (select.groupBy + query.orderBy.map(\.expression)).prefix(1)
     for id in inner where id != subquery {
       let special = shards.rangeTable[id].indexes
-      guard let table = TableEstimates(id, shards.rangeTable, shards.image), let own = scan(id, after: []),
+      guard let table = tables[id]?.table.estimates, table.rowKey != nil,
         special.keys.isEmpty, special.expressions.isEmpty, special.conditions.isEmpty
       else { return false }
       let indexed = Set(table.indexes.flatMap(\.parts).map { $0.column - 1 })
-      let unknown = conjuncts.filter { !Self.isKnown($0, besideSearch: own.selectivity > 0 && $0.relations == [id]) }
+      let isSearched = search(id, after: []) != nil
+      let unknown = conjuncts.filter { !Self.isKnown($0, besideSearch: isSearched && $0.relations == [id]) }
       for value in unknown + sorted
       where value.contains(intoQueries: false, { table.column($0).map(indexed.contains) == true }) {
         return false
@@ -144,8 +148,8 @@ private struct JoinCosts {
     }
     guard searchesTable else { return tables.map(order).min { $0.cost < $1.cost }.map { $0.order + padded } }
     // All rows of a stored subquery are computed anyway, and any other start would scan a table.
-    guard tables.allSatisfy({ scan($0, after: [])?.selectivity == 0 }),
-      tables.contains(where: { scan($0, after: [id])?.selectivity ?? 0 > 2 })
+    guard tables.allSatisfy({ search($0, after: []) == nil }),
+      tables.contains(where: { search($0, after: [id])?.conditions.first?.kind.isPoint == true })
     else { return nil }
     return cheapestOrder(from: id)
   }
@@ -161,27 +165,24 @@ private struct JoinCosts {
     return (order, cost)
   }
 
-  private func scan(_ id: Int, after earlier: [Int]) -> ScanOrder? {
-    ScanOrder(id, conjuncts, unread: Set(inner + padded).subtracting(earlier), shards.rangeTable, shards.image)
+  private func search(_ id: Int, after earlier: [Int]) -> AccessPath? {
+    tables[id]?.search(before: Set(inner + padded).subtracting(earlier))
   }
 
   private func step(to id: Int, after earlier: [Int], rows: Double) -> (id: Int, rows: Double, cost: Double) {
     let later = Set(inner).subtracting(earlier + [id])
     let usable = conjuncts.filter { $0.relations.contains(id) && $0.relations.isDisjoint(with: later) }
-    let index = IndexSearch(id, shards.rangeTable, shards.image, predicates: [])
-    let scan = scan(id, after: earlier)
     var (found, setup) = (Self.rowsPerKey, 0.0)
-    if scan?.findsOneRow == true {
-      found = 1
-    } else if case let bounds = scan?.selectivity ?? 0, bounds <= 2 {
-      found = Self.tableRows / [1, 4, 64][bounds]
-      if usable.contains(where: {
-        !$0.relations.isDisjoint(with: earlier) && (index == nil || index?.compared(by: $0)?.isEquality == true)
-      }) {
-        (found, setup) = (Self.rowsPerKey, found * Self.indexingCost)
-      }
-    } else if index?.estimates.isAnalyzed == true, let match = index?.best(usable) {
-      found = min(max(found, match.rows), Self.tableRows / 50)
+    let path = search(id, after: earlier)
+    if let path, path.rowKeys != nil || path.conditions[0].kind.isPoint {
+      if path.table.estimates.isAnalyzed { found = min(max(found, path.rows), Self.tableRows / 50) }
+      if path.isUnique, path.rows == 1 { found = 1 }
+    } else {
+      found = Self.tableRows / [1, 4, 64][min(2, path?.conditions.count ?? 0)]
+      let isJoined =
+        tables[id]?.conditions.contains { $0.kind.isPoint && !$0.needs.isEmpty && $0.needs.isSubset(of: earlier) }
+        ?? usable.contains { !$0.relations.isDisjoint(with: earlier) }
+      if isJoined { (found, setup) = (Self.rowsPerKey, found * Self.indexingCost) }
     }
     let passed = usable.filter { $0.relations == [id] }.reduce(rows * found) { rows, _ in rows * Self.filterShare }
     return (id, passed, setup + rows * (Self.searchCost + found))

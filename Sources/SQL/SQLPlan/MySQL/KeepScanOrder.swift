@@ -40,7 +40,7 @@ struct KeepScanOrder {
   private func orderInputs(of query: Query) {
     if case .setOperation(_, _, let left, let right) = query.body { [left, right].forEach(orderInputs) }
     guard case .select(let select) = query.body else { return }
-    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
+    let conditions = select.conditions
     for id in query.ownRelations {
       if query.ownRelations.count > 1, case .subquery(let source) = rangeTable[id].source, source.orderBy.isEmpty {
         for branch in source.plainBranches ?? [] where branch.orderBy.isEmpty { orderInputs(of: branch) }
@@ -48,10 +48,8 @@ struct KeepScanOrder {
       guard case .table(let table) = rangeTable[id].source, rewriter.image.hasPieces(table) else { continue }
       // Unless the order is fixed: as the inner loop or, if that would find one row, as the outer one.
       let loops = select.isOrdered ? [Set(query.ownRelations.drop { $0 != id })] : [[id], Set(query.ownRelations)]
-      let orders = loops.compactMap {
-        ScanOrder(id, conditions, unread: $0, rangeTable, rewriter.image)?.keys(
-          after: [], reading: usedColumns[id] ?? [])
-      }
+      let paths = rewriter.paths(of: id, where: conditions, reading: usedColumns[id] ?? [])
+      let orders = loops.compactMap { ScanOrder(paths, before: $0)?.keys }
       rewriter.rangeTable.setScanOrder(orders.first { !$0.isEmpty } ?? [], of: id)
     }
   }
@@ -98,14 +96,12 @@ struct KeepScanOrder {
       return rewriter.overSortedRows(query, select, by: isScanned ? query.orderBy : scan)
     }
     guard !keys.isEmpty else { return query }
-    guard select.distinct == .no else {
-      return byFirstRows(query, select, DistinctScan(query, rewriter)?.indexOrder ?? keys)
-    }
+    guard select.distinct == .no else { return byFirstRows(query, select, keys) }
     if needsSortedRows || isComputedInOrder && query.orderBy.isEmpty,
       shared.isDisjoint(with: query.ownRelations)
     {
       var sorted = select
-      let leading = draws ? [] : windowOrder(query, select)
+      let leading = draws || !select.hasWindows ? [] : select.wantedOrder(in: query)
       sorted.rowOrder = leading + self.keys(select, after: leading)
       // `Paging` cannot look into a sorted subquery.
       return draws || query.isVolatile(rangeTable)
@@ -113,15 +109,6 @@ struct KeepScanOrder {
     }
     query.orderBy += keys
     return query
-  }
-
-  /// The order that all windows over one table share. One shard reads an index that has it.
-  private func windowOrder(_ query: Query, _ select: Select) -> [SortKey] {
-    let orders = select.outputs(query).flatMap(\.windows).map(\.sortKeys)
-    guard query.ownRelations.count == 1, Set(orders).count == 1,
-      orders[0].allSatisfy({ $0.isMergedColumn(of: query.ownRelations) })
-    else { return [] }
-    return orders[0]
   }
 
   /// Whether DISTINCT is sorted by values that differ among equal rows. The row that the scan meets first supplies them.
@@ -235,8 +222,6 @@ struct KeepScanOrder {
       sorted.rowOrder = query.orderBy + keys
       return query.with(sorted)
     }
-    // The branch of an OR is too coarse to order groups by.
-    if case .caseWhen = keys[0].expression { return rewriter.overSortedRows(query, select, by: keys) }
     var grouped = select
     (grouped.groupBy, grouped.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
     guard !grouped.groupBy.isEmpty else { return query }
@@ -275,28 +260,19 @@ struct KeepScanOrder {
       isSplit = false
     }
     guard isSplit || sortsAll || mergesPartitions && sorted.isEmpty && !select.isGrouped else { return [] }
-    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self) + implied(in: select)
+    let conditions = FlatJoin(select).map { $0.conjuncts + $0.padded.compactMap(\.condition) } ?? select.conditions
     let order = joins.order(of: unread, in: select, sortedBy: sorted.first, rangeTable)
-    let unindexed = unindexedTables(order, conditions)
-    var keys: [SortKey] = []
-    let scans = order.indices.map {
-      ScanOrder(order[$0], conditions, unread: Set(order[$0...]), rangeTable, rewriter.image)
+    let scans = order.indices.map { place in
+      let paths = rewriter.paths(of: order[place], where: conditions, reading: usedColumns[order[place]] ?? [])
+      return ScanOrder(paths, before: Set(order[place...]), sortedBy: sorted, isWhole: isWhole)
     }
-    guard
-      isSplit || sortsAll
-        || zip(order, scans).contains(where: { $1?.mergesPartitions(reading: usedColumns[$0] ?? []) == true })
-    else { return [] }
-    let fansOut = scans.dropFirst().contains { $0?.findsOneRow == false }
-    for (id, scan) in zip(order, scans) {
-      guard let scan else { break }
-      let used = usedColumns[id] ?? []
-      let own =
-        scan.keysOfBranches(after: isWhole ? Array(sorted.prefix(1)) : sorted)
-        ?? scan.keys(after: sorted, reading: used, isWhole: isWhole, fansOut: fansOut && id == order[0])
-      keys +=
-        unindexed.contains(id) && !own.isEmpty ? (scan.keysOfAutomaticIndex(reading: used) + own).withoutRepeats : own
-    }
-    return keys
+    guard isSplit || sortsAll || zip(order, scans).contains(where: { mergesPartitions(of: $0, $1) }) else { return [] }
+    return scans.prefix { $0 != nil }.flatMap { $0?.keys ?? [] }
+  }
+
+  private func mergesPartitions(of id: Int, _ scan: ScanOrder?) -> Bool {
+    guard case .table(let table) = rangeTable[id].source else { return false }
+    return scan?.mergesPartitions(of: table, reading: usedColumns[id] ?? []) == true
   }
 
   /// nil unless the table has partitions whose order the SELECT shows.
@@ -304,38 +280,14 @@ struct KeepScanOrder {
     guard case .table(let table) = rangeTable[id].source, table.partitioning?.strategy ?? .hash != .hash,
       select.from == [.relation(id)], select.isGrouped || select.distinct == .no && !select.hasWindows
     else { return nil }
-    let scan = ScanOrder(id, select.condition?.conjuncts ?? [], unread: [id], rangeTable, rewriter.image)
-    guard scan?.findsOneRow != true else { return nil }
-    let used = usedColumns[id] ?? []
-    var own = scan?.keysOfBranches(after: sorted) ?? scan?.keys(after: sorted, reading: used) ?? []
+    let paths = rewriter.paths(of: id, where: select.conditions, reading: usedColumns[id] ?? [])
+    let scan = ScanOrder(paths, before: [], sortedBy: sorted)
+    guard scan == nil || paths?.findsOneRow(before: []) == false else { return nil }
+    var own = scan?.keys ?? []
     if scan == nil, select.isGrouped {
       own = TieKeys(rewriter: rewriter, select: select) { _ in select.condition?.conjuncts ?? [] }.keys(
         id, unread: [id], after: sorted)
     }
-    if let scan, scan.mergesPartitions(reading: used) || sorted.first.map(scan.beginsIndex) == true { return own }
-    return PartitionOrder.key(of: id, rewriter).map { [$0] + own }
-  }
-
-  /// The tables of a join for which SQLite builds an automatic index.
-  private func unindexedTables(_ order: [Int], _ conditions: [TypedExpression]) -> Set<Int> {
-    guard order.count > 1 else { return [] }
-    let join = Select(targets: [], from: order.map { .relation($0) }, condition: .all(conditions), isOrdered: true)
-    return Set(
-      UnindexedLookups(rangeTable: rangeTable, image: rewriter.image, query: Query(join), isLocal: false).tables.keys)
-  }
-
-  /// Given `a = b` and `b > 5`, SQLite can search an index for `a > 5`.
-  private func implied(in select: Select) -> [TypedExpression] {
-    let conjuncts = select.joinConditions?.inner ?? []
-    var found: [TypedExpression] = []
-    for case .call(let call) in conjuncts where call.signature.isNativeEquality {
-      for (own, other) in zip(call.arguments, call.arguments.reversed()) {
-        guard case .column = own, case .column(let id, _, _) = other, own.relations != [id] else { continue }
-        found += conjuncts.filter { $0.relations == [id] && $0.children.contains(other) }.map {
-          $0.replacing([other: own])
-        }
-      }
-    }
-    return found
+    return mergesPartitions(of: id, scan) ? own : PartitionOrder.key(of: id, rewriter).map { [$0] + own }
   }
 }

@@ -28,19 +28,14 @@ struct KeepSpelling {
     func varies(_ value: TypedExpression) -> Bool {
       value.type.isFoldedText
         && value.relations.intersection(query.ownRelations).contains { id in
-          ScanOrder(id, [], unread: [id], rangeTable, order.rewriter.image)?.keys(after: fixed, reading: nil) != []
+          ScanOrder(order.rewriter.paths(of: id), before: [], sortedBy: fixed)?.keys != []
         }
     }
     let shown = (extremes + lists).flatMap(\.arguments).filter(varies)
     guard
       !shown.isEmpty || select.groupBy.contains(where: varies) || !isDistinct && order.firstRows.areShown(query, select)
     else { return nil }
-    // The order for which SQLite looks for an index.
-    var wanted = select.groupOrder(in: query)
-    if isDistinct, !query.orderBy.isEmpty { wanted = query.orderBy }
-    if wanted.isEmpty, calls.count == 1, let call = extremes.first {
-      wanted = call.arguments.map { Self.key($0, isDescending: call.signature.name == "max") }
-    }
+    let wanted = isDistinct ? query.orderBy : select.wantedOrder(in: query)
     (self.order, position) = (order, order.keys(select, after: wanted))
     backwardOrder = position.contains(where: \.isDescending) ? wanted : []
     extraKeys = !shown.isEmpty && extremes.count + lists.count > 1 ? extremes.flatMap(\.arguments) : []

@@ -232,7 +232,8 @@ struct ReadLockPlanner {
     let indexes = table(id).map { planner.image.indexes(of: $0.id) } ?? []
     let local = conditions.filter { relations($0) == [id] }
     let links = conditions.compactMap { link($0, to: id, loops) }
-    let fixed = Set(local.compactMap(fixedColumn) + links.flatMap { columns($0.own, of: id) })
+    let fixed = ConditionAnalysis(relation: id, rangeTable: rangeTable).fixedColumns(by: local)
+      .union(links.flatMap { columns($0.own, of: id) })
     let unique = indexes.first { $0.isAlwaysUnique && $0.keyColumns?.allSatisfy { fixed.contains($0 - 1) } == true }
     let indexed = Set((unique.map { [$0] } ?? indexes).flatMap(\.parts).map { $0.column - 1 })
     func isKey(_ value: TypedExpression) -> Bool { columns(value, of: id).isSubset(of: indexed) }
@@ -261,15 +262,6 @@ struct ReadLockPlanner {
     let keys = Select(targets: links.map(\.other), from: [.relation(source)], condition: .all(loops[source] ?? []))
     return .subquery(
       TypedSubquery(kind: .compare(links.map(\.own), links.map(\.equality), isAll: false), query: Query(keys)))
-  }
-
-  /// The column that the condition compares with one value.
-  private func fixedColumn(_ condition: TypedExpression) -> Int? {
-    guard case .call(let call) = condition, call.signature.name == "=",
-      case let operands = call.arguments.filter({ !relations($0).isEmpty }), operands.count == 1,
-      case .column(_, let index, _) = operands[0].unwrapped
-    else { return nil }
-    return index
   }
 
   // MARK: Locks

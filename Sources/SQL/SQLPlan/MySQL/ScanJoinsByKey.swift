@@ -13,17 +13,16 @@ struct ScanJoinsByKey {
 
   func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body, query.ownRelations.count > 1 else { return nil }
-    let conditions = select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)
+    let conditions = select.conditions
     var columns: [TypedExpression] = []
     for id in select.isOrdered ? [query.ownRelations[0]] : select.from.filterable.sorted() {
       if select.from.filterable == [id], isMergedIntoJoin(id) {
         columns += rewriter.columns(of: .relation(id), among: usedColumns)
       }
-      guard let scan = ScanOrder(id, conditions, unread: Set(query.ownRelations), rewriter.rangeTable, rewriter.image)
-      else { continue }
+      guard let table = rewriter.paths(of: id, where: conditions), table.table.rowKey == .rowKey else { continue }
       // The join begins with a search.
-      guard scan.selectivity == 0 else { return nil }
-      if scan.hasSecondaryIndex { columns += rewriter.columns(of: .relation(id), among: usedColumns) }
+      guard ScanOrder(table, before: Set(query.ownRelations))?.path.isScan == true else { return nil }
+      if table.table.indexes.count > 1 { columns += rewriter.columns(of: .relation(id), among: usedColumns) }
     }
     guard !columns.isEmpty else { return nil }
     let arguments = [TypedExpression.constant(.boolean(true), .bool)] + columns.prefix(Self.maximumColumns)

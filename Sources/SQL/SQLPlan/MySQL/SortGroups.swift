@@ -5,7 +5,7 @@ struct SortGroups {
   func apply(to root: Query) -> Query {
     rewriter.rewrite(root) { query, isRoot in
       guard isRoot || query.limit != nil else { return nil }
-      return rewriter.rewriteReturned(by: query, passingConditions: true) { sorted($0, isSubquery: $0 != query) }
+      return rewriter.rewriteReturned(by: query) { sorted($0, isSubquery: $0 != query) }
     }
   }
 
@@ -34,17 +34,15 @@ struct SortGroups {
 
 extension Rewriter {
   /// Applies a rule to the unsorted queries whose rows this one returns in their order, including itself.
-  ///
-  /// - Parameter passingConditions: includes the subqueries that an outer WHERE filters.
-  func rewriteReturned(by query: Query, passingConditions: Bool, _ rule: (Query) -> Query?) -> Query {
+  fileprivate func rewriteReturned(by query: Query, _ rule: (Query) -> Query?) -> Query {
     guard query.orderBy.isEmpty else { return query }
-    func returned(_ part: Query) -> Query { rewriteReturned(by: part, passingConditions: passingConditions, rule) }
+    func returned(_ part: Query) -> Query { rewriteReturned(by: part, rule) }
     var result = query
     switch query.body {
     case .setOperation(.union, isAll: true, let left, let right):
       result.body = .setOperation(.union, isAll: true, left: returned(left), right: returned(right))
     case .select(let select):
-      guard !select.isGrouped, passingConditions || select.condition == nil, select.from.count == 1,
+      guard !select.isGrouped, select.from.count == 1,
         case .relation(let id) = select.from[0], case .subquery(let source) = rangeTable[id].source
       else { return rule(query) ?? query }
       rangeTable.replace(id, .subquery(returned(source)))

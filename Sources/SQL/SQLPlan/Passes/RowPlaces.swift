@@ -15,7 +15,7 @@ final class RowPlaces {
   private var commonTables: [Int: Query] = [:]
 
   private init(_ query: Query, _ rangeTable: RangeTable, _ planner: Planner) {
-    rewriter = Rewriter(rangeTable: rangeTable, image: planner.image, rules: [])
+    rewriter = Rewriter(rangeTable: rangeTable, image: planner.image, rules: [], paths: PathPlanner(planner))
     givenRelations = planner.givenRelations
     var walker = QueryWalker(rangeTable: rangeTable)
     walker.onQuery = { for table in $0.commonTables { self.commonTables[table.id] = table.query } }

@@ -36,6 +36,8 @@ struct AccessPath {
   struct Order {
     /// The first key that is not constant.
     var first: SortKey
+    /// Whether the index is read backwards.
+    var isReversed: Bool
     /// The index's keys behind those of ORDER BY.
     var rest: [SortKey]
     /// The estimated number of rows that are sorted at a time, if the index lacks keys of ORDER BY.
@@ -47,6 +49,8 @@ struct AccessPath {
 
   var relation: Int { table.relation }
   var isScan: Bool { conditions.isEmpty && indexConjuncts.isEmpty && rowKeys == nil }
+  /// Whether its rows need no sort.
+  var hasWholeOrder: Bool { order != nil && order?.groupRows == nil }
   var semiJoin: SemiJoin? { conditions.lazy.compactMap(\.semiJoin).first }
   /// Whether it does all its work before it returns a row.
   var isBlocking: Bool { rowKeys != nil || semiJoin != nil }

@@ -5,6 +5,8 @@ struct ConditionAnalysis {
   static let mirrored = ["=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="]
   /// A longer OR is not analysed.
   static let maximumBranches = 16
+  /// Nor is a longer list of values whose type is not the column's.
+  private static let maximumConverted = 1000
   /// No time zone moves its clocks by more than this.
   private static let clockChangeMicroseconds = 25 * 3600 * 1_000_000
 
@@ -22,13 +24,19 @@ struct ConditionAnalysis {
     }
   }
 
-  private func conditions(of condition: TypedExpression) -> [KeyCondition] {
+  /// The columns, from 0, to which the conditions leave one value that depends on no row.
+  func fixedColumns(by conjuncts: [TypedExpression]) -> Set<Int> {
+    Set(conditions(of: conjuncts).filter(\.needs.isEmpty).compactMap(\.fixedColumn))
+  }
+
+  /// Those of one condition, without `source` and `needs`.
+  func conditions(of condition: TypedExpression) -> [KeyCondition] {
     switch condition {
     case .call(let call):
       return Self.mirrored[call.signature.name] == nil ? match(call) : [0, 1].flatMap { comparison(call, keyAt: $0) }
     case .inList(let key, let items, isNegated: false):
       guard items.allSatisfy({ isValue($0) && isComparable(key, $0) }) else { return [] }
-      return own(key, .list, items, condition)
+      return own(key, .list, items, condition) + converted(key, "IN", items)
     case .quantified(let signature, isAll: false, let key, let array)
     where signature.isNativeEquality && isValue(array):
       guard case .array(let items, _) = array.unwrapped, items.allSatisfy({ !$0.type.isArray }) else {
@@ -45,7 +53,7 @@ struct ConditionAnalysis {
     case .column(_, _, .bool): return truth(of: condition, is: true)
     case .not(let value), .booleanTest(let value, .isFalse): return truth(of: value, is: false)
     case .booleanTest(let value, .isTrue): return implied(by: value)
-    case .caseWhen(let branches, nil, _) where branches.count == 1: return implied(by: branches[0].condition)
+    case .caseWhen(let branches, let otherwise, _): return cases(branches, otherwise)
     case .or: return alternatives(condition)
     case .subquery(let subquery): return membership(subquery)
     default: return []
@@ -83,6 +91,19 @@ struct ConditionAnalysis {
     condition.conjuncts.flatMap(conditions).filter { $0.semiJoin == nil }.map { $0.implied(if: tests) }
   }
 
+  /// An optional filter: `CASE WHEN $1 THEN name = $2 ELSE true END`.
+  private func cases(_ branches: [TypedExpression.TypedBranch], _ otherwise: TypedExpression?) -> [KeyCondition] {
+    guard branches.count <= Self.maximumBranches, branches.allSatisfy({ isConstant($0.condition) }) else {
+      return branches.count == 1 && otherwise == nil ? implied(by: branches[0].condition) : []
+    }
+    var (found, passed) = ([KeyCondition](), [TypedExpression]())
+    for branch in branches {
+      found += implied(by: branch.result, if: passed + [branch.condition])
+      passed.append(.booleanTest(branch.condition, .isNotTrue))
+    }
+    return found + (otherwise.map { implied(by: $0, if: passed) } ?? [])
+  }
+
   private func truth(of column: TypedExpression, is truth: Bool) -> [KeyCondition] {
     guard case .column = column else { return [] }
     let sql = TypedExpression.inline(truth ? "($1 = 1)" : "($1 = 0)", [column])
@@ -112,7 +133,37 @@ struct ConditionAnalysis {
     else { return [] }
     let kind: KeyCondition.Kind =
       name == "=" ? .equal : name.hasPrefix(">") ? .lower(isStrict: name == ">") : .upper(isStrict: name == "<")
-    return own(key, kind, [value], .call(call))
+    return own(key, kind, [value], .call(call)) + converted(key, name, [value])
+  }
+
+  /// What a comparison of a converted column implies for the column itself: `id = 7.0`, and MySQL's `name = BINARY 'a'`.
+  private func converted(_ key: TypedExpression, _ name: String, _ values: [TypedExpression]) -> [KeyCondition] {
+    guard case .call(let call) = key, call.isCast || call.signature.name == "_convert",
+      let column = call.arguments.first,
+      case .column(_, _, let type) = column, values.allSatisfy(isConstant), values.count <= Self.maximumConverted
+    else { return [] }
+    let isPoint = name == "=" || name == "IN"
+    let bounds: [TypedExpression]
+    var tests: [TypedExpression] = []
+    if [.int2, .int4, .int8].contains(type), call.type == .numeric || call.type == .float8 {
+      // CAST cuts off the fraction, and saturates (sqlite.org/lang_expr.html#castexpr). These three are stored as texts.
+      let special = "WHEN 'NaN' THEN 1e19 WHEN 'Infinity' THEN 1e19 WHEN '-Infinity' THEN -1e19"
+      bounds = values.map { .inline("CAST(CASE CAST($1 AS TEXT) \(special) ELSE $1 END AS INTEGER)", [$0], type) }
+      // Beyond 2^53, several integers are the same float.
+      if type == .int8, call.type == .float8 { tests = bounds.map { .inline("($1 BETWEEN -9e15 AND 9e15)", [$0]) } }
+    } else if isPoint, call.type == .bytea, [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid) {
+      bounds = values.map { .inline("CAST($1 AS TEXT)", [$0], type) }
+    } else {
+      return []
+    }
+    let isLower = name.hasPrefix(">")
+    let kind: KeyCondition.Kind =
+      name == "IN" ? .list : isPoint ? .equal : isLower ? .lower(isStrict: false) : .upper(isStrict: false)
+    let sql: TypedExpression =
+      name == "IN"
+      ? .inList(column, bounds, isNegated: false)
+      : .inline("($1 \(isPoint ? "" : isLower ? ">" : "<")= $2)", [column] + bounds)
+    return own(column, kind, bounds, sql).map { $0.implied(if: tests) }
   }
 
   /// A date or a timestamp that is compared with a `timestamptz` lies near the local time of that.

@@ -18,7 +18,13 @@ final class IndexedTable {
     var uniqueCount: Int?
     /// Those of a partial index.
     var conjuncts: [TypedExpression] = []
+    /// What `IndexHints` allow.
+    var isSearched = true
+    var givesOrder = true
   }
+
+  /// For a split table without statistics.
+  private static let splitRows = 1_000_000.0
 
   let relation: Int
   let estimates: TableEstimates
@@ -30,13 +36,20 @@ final class IndexedTable {
   /// Whether `indexes` has all that SQLite could search, and its shards know them by name.
   let isPlannable: Bool
   let tabletCount: Int
+  let columnCount: Int
+  /// Whether it is analysed, or split and therefore large.
+  let knowsSize: Bool
+  let hints: IndexHints?
 
   init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner) {
     let image = planner.image
     let (all, leaves) = (image.indexes(of: table.id), image.leaves(of: table.id))
     (relation, estimates) = (id, TableEstimates(table, id, image))
+    knowsSize = estimates.isAnalyzed || image.hasPieces(table)
     rowKey = estimates.rowKey == nil ? .rowNumber : .rowKey
     tabletCount = max(1, leaves.reduce(0) { $0 + image.tablets(of: $1.id).count })
+    let hints = rangeTable[id].hints
+    (self.hints, columnCount) = (hints, table.columns.count)
     rowColumns = TableIndexes.rowColumns(of: table, image)
     let row = table.columns.indices.map { TypedExpression.column(relation: id, index: $0, table.columns[$0].type) }
     lazy var stored = TableExpressions(table, planner)
@@ -57,7 +70,7 @@ final class IndexedTable {
     }
     let suffix = (estimates.rowKey?.parts ?? []).compactMap { key($0, isDescending: false) }
     let ordered = all.filter(\.options.isOrdered)
-    indexes = ordered.compactMap { index in
+    func typed(_ index: IndexDefinition) -> Index? {
       if index.isRowKey { return Index(name: .rowKey, keys: suffix, uniqueCount: suffix.count) }
       let own = index.parts.compactMap { key($0, isDescending: $0.isDescending) }
       guard own.count == index.parts.count, let ids = TableIndexes.counterparts(of: index, table, image) else {
@@ -70,10 +83,41 @@ final class IndexedTable {
       found.conjuncts = typed(condition, isKey: false)?.conjuncts ?? []
       return found.conjuncts.isEmpty ? nil : found
     }
+    indexes = ordered.compactMap { definition in
+      var index = typed(definition)
+      index?.isSearched = hints?.searched.contains(definition.id) ?? true
+      index?.givesOrder = hints?.ordering.contains(definition.id) ?? true
+      return index
+    }
     // A partition may have indexes of its own.
     isPlannable =
       indexes.count == ordered.count && image.shards(of: table.id, have: \.searchesOnce)
       && leaves.allSatisfy { $0.id == table.id || image.indexes(of: $0.id).count == all.count }
+  }
+
+  var isIndexForced: Bool { hints?.isForced == true }
+
+  /// The rows of a path, or of a scan, at the table's likely size; nil unless it `knowsSize`.
+  func likelyRows(of path: AccessPath?) -> Double? {
+    guard knowsSize, case let rows = path?.rows ?? estimates.rows else { return nil }
+    return estimates.isAnalyzed || path?.isUnique == true ? rows : rows / estimates.rows * Self.splitRows
+  }
+
+  /// Whether the value is a key of an index that has all rows, which may then give its order.
+  func isIndexed(_ value: TypedExpression) -> Bool {
+    indexes.contains { $0.conjuncts.isEmpty && $0.keys.contains { $0.value.tests(toEqual: value)?.isEmpty == true } }
+  }
+
+  /// Whether the condition bounds a key of an index by values that are the same for all rows, even if they are volatile.
+  func isSearchable(by condition: TypedExpression, _ rangeTable: RangeTable) -> Bool {
+    switch condition {
+    case .and(let parts), .or(let parts): return parts.allSatisfy { isSearchable(by: $0, rangeTable) }
+    default:
+      guard condition.freeRelations(rangeTable) == [relation] else { return false }
+      return ConditionAnalysis(relation: relation, rangeTable: rangeTable).conditions(of: condition).contains { found in
+        indexes.contains { $0.keys.contains { found.rewritten(for: $0) != nil } }
+      }
+    }
   }
 }
 

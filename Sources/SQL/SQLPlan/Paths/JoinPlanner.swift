@@ -24,7 +24,7 @@ final class JoinPlanner {
   private let own: Set<Int>
   /// Probes cannot name the rows of an outer query.
   private let mayProbe: Bool
-  var goal: SearchGoal
+  private let goal: SearchGoal
   /// The best lookup of each table with its `keptShare`, by those of its partners that are read later.
   private var lookups: [Int: [Set<Int>: (path: AccessPath, share: Double)?]] = [:]
 
@@ -43,7 +43,9 @@ final class JoinPlanner {
   private var isForced: Bool { planner.forcedPath > 0 }
 
   /// The paths with which a plan may begin, except scans that give no order.
-  func starts() -> [AccessPath] {
+  private(set) lazy var starts = findStarts()
+
+  private func findStarts() -> [AccessPath] {
     (isOrdered ? [tables[0]] : tables).flatMap { table -> [AccessPath] in
       var all = table.paths(before: own, order: goal.order).filter { !$0.isScan || goal.wantedRows != nil }
       all += table.collectingPaths(before: own) { writer.hasKeyTable(for: $0, of: table.table.relation) }
@@ -63,10 +65,8 @@ final class JoinPlanner {
   private func isMembership(_ path: AccessPath) -> Bool { path.semiJoin?.asExistence != nil }
 
   func search() -> Search? {
-    let starts = starts()
     guard !starts.isEmpty || isForced else { return nil }
     var plans = starts.compactMap(plan).sorted { expectedCost($0) < expectedCost($1) }
-    let scans = (isOrdered ? [tables[0]] : tables).lazy.compactMap { self.plan(from: AccessPath($0.table)) }
     guard !isForced else {
       let all = plans + scans
       return all.isEmpty ? nil : Search(join: join, plans: [all[(planner.forcedPath - 1) % all.count]])
@@ -86,7 +86,7 @@ final class JoinPlanner {
       last = Search.Plan(paths: [], probe: .fixed(cost: probeLimit), cost: 0)
     } else if tables.count > 1 || plans.contains(where: { $0.paths[0].semiJoin != nil }) {
       // These probes do the work of their plans, so a large query must not run them to their ends.
-      last = (certain + (hasWideRanges || certain.isEmpty ? Array(scans) : [])).min { $0.cost < $1.cost }
+      last = (certain + (hasWideRanges || certain.isEmpty ? scans : [])).min { $0.cost < $1.cost }
       last?.probe = .fixed(cost: probeLimit)
       if plans.count == 1, plans[0].tests.isEmpty, last?.cost == plans[0].cost { last = nil }
     }
@@ -108,6 +108,15 @@ final class JoinPlanner {
     return search
   }
 
+  /// The cheapest plan that begins with a scan of a whole table.
+  func scan() -> Search? {
+    scans.min { $0.cost < $1.cost }.map { Search(join: join, plans: [$0]) }
+  }
+
+  private var scans: [Search.Plan] {
+    (isOrdered ? [tables[0]] : tables).compactMap { plan(from: AccessPath($0.table)) }
+  }
+
   /// The first plan whose tests pass is taken. Nothing would stop an index that only gives the order from reading all rows.
   private func withoutProbes(_ plans: [Search.Plan]) -> Search? {
     let ranged = plans.filter { !$0.paths[0].isScan }.sorted { $0.cost < $1.cost }
@@ -117,7 +126,7 @@ final class JoinPlanner {
 
   private func isWide(_ path: AccessPath) -> Bool {
     path.semiJoin != nil
-      || path.rowKeys == nil && (path.rowCost > 1 || tables.count > 1)
+      || path.rowKeys == nil && !path.table.isIndexForced && (path.rowCost > 1 || tables.count > 1)
         && path.rows >= Self.wideShare * path.table.estimates.rows
   }
 

@@ -34,6 +34,16 @@ struct KeyCondition {
   /// Whether a path may be unable to use it, or be better off without it.
   var isOptional: Bool { !tests.isEmpty || semiJoin != nil }
 
+  /// Whether it only tests a flag or for NULL, which most rows may pass.
+  var isFlag: Bool { if case .isNull = sql { true } else { key.type == .bool } }
+
+  /// The column, from 0, if the condition leaves it one value.
+  var fixedColumn: Int? {
+    guard kind == .equal, tests.isEmpty, case .column(_, let index, let type) = key, collation == type.sqliteCollation
+    else { return nil }
+    return index
+  }
+
   /// The same as a consequence of a larger condition.
   func implied(if tests: [TypedExpression] = []) -> KeyCondition {
     var condition = self
@@ -51,12 +61,10 @@ extension TypedExpression {
     return .call(Call(signature: signature, arguments: arguments, type: type))
   }
 
-  /// `self IN (rows)`, for values that SQLite compares as they are stored.
-  func isAmong(_ rows: Query) -> TypedExpression {
-    let equality = FunctionSignature(
-      kind: .infixOperator, name: "=", argumentTypes: [type, type], resultType: .bool,
-      implementation: .inline("($1 = $2)"))
-    return .subquery(TypedSubquery(kind: .compare([self], [equality], isAll: false), query: rows))
+  /// `(values) IN (rows)`, for values that SQLite compares as they are stored.
+  static func among(_ values: [TypedExpression], _ rows: Query) -> TypedExpression {
+    let operators = values.map { FunctionSignature.storedEquality(of: $0.type) }
+    return .subquery(TypedSubquery(kind: .compare(values, operators, isAll: false), query: rows))
   }
 
   /// The relations that it names, except those of its own subqueries.
@@ -86,5 +94,14 @@ extension TypedExpression {
       return all.count == left.arguments.count ? all.flatMap(\.self) : nil
     default: return unwrapped == given.unwrapped ? [] : nil
     }
+  }
+}
+
+extension FunctionSignature {
+  /// SQLite's own `=`.
+  static func storedEquality(of type: SQLType) -> FunctionSignature {
+    FunctionSignature(
+      kind: .infixOperator, name: "=", argumentTypes: [type, type], resultType: .bool,
+      implementation: .inline("($1 = $2)"))
   }
 }

@@ -16,6 +16,8 @@ package final class PathPlanner {
     forcedPath = planner.session.settings[Self.forcedPathSetting].flatMap { Int($0) } ?? 0
   }
 
+  convenience init(_ planner: Planner) { self.init(planner, rules: planner.session.rules) }
+
   var image: Image { planner.image }
 
   /// nil unless the relation is a table.
@@ -25,6 +27,15 @@ package final class PathPlanner {
     let table = IndexedTable(definition, id, rangeTable, planner)
     tables[id] = (definition.id, table)
     return table
+  }
+
+  /// nil unless the relation is a table.
+  ///
+  /// - Parameter used: the columns that the query reads; nil: whole rows.
+  func paths(of id: Int, where conditions: [TypedExpression], reading used: Set<Int>? = nil, _ rangeTable: RangeTable)
+    -> TablePaths?
+  {
+    table(id, rangeTable).map { TablePaths($0, where: conditions, reading: used, rangeTable) }
   }
 
   /// nil unless it is a table whose index the writer can name.
@@ -44,19 +55,51 @@ package final class PathPlanner {
     else { return nil }
     let tables = join.inner.compactMap { paths(of: $0, where: join.conjuncts, writer) }
     guard tables.count == join.inner.count else { return nil }
-    let planner = JoinPlanner(self, writer, join, tables, isOrdered: select.isOrdered, goal: goal)
-    guard writer.rangeTable.keepsScanOrder, !goal.ignoresOrder else { return planner.search() }
-    // In MySQL's dialect, each plan must give the order that a split table would have.
-    let id = join.inner[0]
-    guard goal.takesSortKeys, join.inner.count == 1, join.padded.isEmpty, planner.starts().count > 1,
-      !join.conjuncts.contains(where: { $0.disjuncts.count > 1 || $0.isVolatile }),
-      let scan = ScanOrder(id, join.conjuncts, unread: [id], writer.rangeTable, image)
+    func planner(_ goal: SearchGoal) -> JoinPlanner {
+      JoinPlanner(self, writer, join, tables, isOrdered: select.isOrdered, goal: goal)
+    }
+    guard writer.rangeTable.keepsScanOrder, !goal.ignoresOrder else { return hinted(planner(goal), tables) }
+    return searchInScanOrder(join, tables, isOrdered: select.isOrdered, goal, planner)
+  }
+
+  /// In MySQL's dialect, a plan must give the order that split tables would have. It reads the index of each table's `ScanOrder`,
+  /// or sorts by that.
+  private func searchInScanOrder(
+    _ join: FlatJoin, _ tables: [TablePaths], isOrdered: Bool, _ goal: SearchGoal,
+    _ planner: (SearchGoal) -> JoinPlanner
+  ) -> Search? {
+    let (order, sorted) = (join.inner + join.padded.map(\.relation), goal.order.isEmpty ? goal.wantedOrder : goal.order)
+    let scans = tables.indices.compactMap { ScanOrder(tables[$0], before: Set(order[$0...]), sortedBy: sorted) }
+    guard scans.count == tables.count, tables.count == 1 || isOrdered else {
+      // There is no order to keep. But other joins are left to SQLite, whose order `JoinOrders` can mostly foresee.
+      let isPage = goal.takesSortKeys && !goal.order.isEmpty && goal.wantedRows != nil
+      return isPage || tables.count == 1 || tables.contains { $0.table.hints != nil }
+        ? hinted(planner(goal), tables) : nil
+    }
+    let first = scans[0]
+    if tables.count == 1, goal.takesSortKeys, !join.conjuncts.contains(where: \.isVolatile),
+      forcedPath > 0
+        || planner(goal).starts.contains(where: {
+          $0.index != first.path.index || $0.sources != first.path.sources || !$0.tests.isEmpty
+        })
+    {
+      var whole = goal
+      whole.order += first.keys
+      if var search = hinted(planner(whole), tables) {
+        search.tieBreakers = first.keys
+        return search
+      }
+    }
+    // SQLite may find a better path by conditions that hold only for some parameters, or join by an index that it builds.
+    guard !tables.contains(where: { $0.hasUnknownComparison || $0.indexedConditions.contains { !$0.tests.isEmpty } }),
+      scans.dropFirst().allSatisfy({ $0.path.joinCondition() != nil && $0.path.semiJoin == nil })
     else { return nil }
-    let keys = scan.keys(after: goal.order, reading: writer.usedColumns[id])
-    planner.goal.order += keys
-    guard var search = planner.search() else { return nil }
-    search.tieBreakers = keys
-    return search
+    return Search(join: join, plans: [Search.Plan(paths: scans.map(\.path), cost: 0)])
+  }
+
+  /// SQLite knows nothing of hints, so it gets no choice if there are any.
+  private func hinted(_ planner: JoinPlanner, _ tables: [TablePaths]) -> Search? {
+    planner.search() ?? (tables.contains { $0.table.hints != nil } ? planner.scan() : nil)
   }
 
   private func hasSecondaryIndex(_ id: Int, _ writer: SQLWriter) -> Bool {
@@ -67,18 +110,18 @@ package final class PathPlanner {
   /// Whether a unique key gives the only row of the only table. SQLite then has no other choice.
   private func findsOneRow(_ join: FlatJoin, _ writer: SQLWriter) -> Bool {
     guard join.inner.count == 1, !join.conjuncts.contains(where: \.hasSubquery),
+      writer.rangeTable[join.inner[0]].hints == nil,
       let estimates = TableEstimates(join.inner[0], writer.rangeTable, image)
     else { return false }
-    let fixed = join.conjuncts.compactMap(estimates.fixedColumn).filter { $0.values == 1 }
-    return estimates.hasUniqueKey(within: Set(fixed.map(\.column)))
-      && !join.conjuncts.contains { $0.contains(\.isCollation) }
+    let analysis = ConditionAnalysis(relation: join.inner[0], rangeTable: writer.rangeTable)
+    return estimates.hasUniqueKey(within: analysis.fixedColumns(by: join.conjuncts))
   }
 
   /// The index for the right side of a left join; nil if SQLite has no other one to prefer.
   func lookup(of id: Int, on condition: TypedExpression, _ writer: SQLWriter) -> IndexName? {
-    guard choosesPaths, condition.conjuncts.count > 1, hasSecondaryIndex(id, writer), !writer.rangeTable.keepsScanOrder,
+    guard choosesPaths, condition.conjuncts.count > 1, hasSecondaryIndex(id, writer),
       let table = paths(of: id, where: condition.conjuncts, writer), !table.hasUnknownComparison,
-      case let all = table.paths(before: []), all.count > 1,
+      case let all = table.paths(before: []), all.count > 1 || table.table.hints != nil,
       let best = JoinPlanner.lookup(among: all), best.implied.isEmpty
     else { return nil }
     return best.index
@@ -114,8 +157,4 @@ package final class PathPlanner {
       }
     }
   }
-}
-
-extension TypedExpression {
-  fileprivate var isCollation: Bool { if case .collate = self { true } else { false } }
 }

@@ -4,6 +4,8 @@ import SQLTypes
 /// The analysis writes `(a, b) > (1, 2)` as such an OR too.
 struct RowBound {
   let condition: KeyCondition
+  /// The conjuncts of each operand of the OR.
+  let branches: [[TypedExpression]]
 
   init?(_ whole: TypedExpression, _ analysis: ConditionAnalysis) {
     guard let written = Self.branches(whole) else { return nil }
@@ -34,7 +36,7 @@ struct RowBound {
     var first = bounds[0].implied(if: tests)
     first.kind = isLower ? .lower(isStrict: false) : .upper(isStrict: false)
     first.sql = .inline(sql, used.map(\.key) + used.flatMap(\.values))
-    condition = first
+    (condition, self.branches) = (first, written)
   }
 
   private static func isLower(_ kind: KeyCondition.Kind) -> Bool? {

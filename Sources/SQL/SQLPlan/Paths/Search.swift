@@ -50,6 +50,12 @@ struct SearchGoal {
   /// Whether further keys in ORDER BY would fix the order of the rows.
   var takesSortKeys = false
 
+  /// See `Select.wantedOrder`; only in MySQL's dialect.
+  var wantedOrder: [SortKey] = []
+
+  /// LIMIT + OFFSET, without an overflow.
+  static let sumOfCounts = "(min($1, 1 << 60) + min(coalesce($2, 0), 1 << 60))"
+
   /// For a limit that is known only later.
   static var someRows: TypedExpression { .constant(.integer(100), .int8) }
 }
@@ -61,7 +67,7 @@ extension SearchGoal {
     guard !select.hasWindows, select.distinct == .no || select.distinct == .all else { return }
     order = query.orderBy
     if select.isGrouped {
-      ignoresOrder = select.groupBy.isEmpty && outputs.allSatisfy(\.ignoresOrderOfRows)
+      ignoresOrder = outputs.allSatisfy { $0.ignoresOrderOfRows(groupedBy: select.groupBy) }
       // SQLite returns a group before it has read all rows only if it need not sort the groups.
       if order.isEmpty { order = select.groupBy.map { SortKey(expression: $0, isDescending: false, nullsFirst: true) } }
       guard !order.isEmpty, order.map(\.expression) == select.groupBy else {
@@ -75,19 +81,20 @@ extension SearchGoal {
     // Without ORDER BY, all pages must get the same plan.
     let counts = [limit] + (order.isEmpty ? [] : [query.offset].compactMap(\.self))
     wantedRows =
-      counts.count == 1 ? limit : .inline("(min($1, 1 << 60) + min(coalesce($2, 0), 1 << 60))", counts, .int8)
+      counts.count == 1 ? limit : .inline(Self.sumOfCounts, counts, .int8)
     if !counts.allSatisfy({ $0.relations.isEmpty && $0.isPushable }) { wantedRows = Self.someRows }
   }
 }
 
 extension TypedExpression {
   /// For a value of an aggregated query.
-  fileprivate var ignoresOrderOfRows: Bool {
-    switch self {
+  fileprivate func ignoresOrderOfRows(groupedBy keys: [TypedExpression]) -> Bool {
+    if keys.contains(self) { return type.isEqualOnlyToItself && !isVolatile }
+    return switch self {
     case .column, .subquery: false
     case .aggregate(let call):
       ["count", "sum", "avg", "min", "max"].contains(call.signature.name) && !call.type.isFoldedText && !isVolatile
-    default: children.allSatisfy(\.ignoresOrderOfRows)
+    default: children.allSatisfy { $0.ignoresOrderOfRows(groupedBy: keys) }
     }
   }
 }

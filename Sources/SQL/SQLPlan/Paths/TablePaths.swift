@@ -4,6 +4,8 @@ import SQLTypes
 struct TablePaths {
   /// Shares of the rows where statistics say nothing: for a value of another table, for a given value, and between two bounds.
   private static let (joinedShare, givenShare, narrowShare) = (0.005, 0.02, 0.01)
+  /// The share of the rows on one side of a bound.
+  static let boundShare = 1.0 / 3
   /// For a list whose length the plan does not know.
   private static let listLength = 10.0
 
@@ -12,7 +14,7 @@ struct TablePaths {
   let conditions: [KeyCondition]
   /// The other relations that those name.
   let partners: Set<Int>
-  private let analysis: ConditionAnalysis
+  let analysis: ConditionAnalysis
   /// The columns that the query reads; nil: whole rows.
   private let usedColumns: Set<Int>?
   /// For each index that may have the rows: the tests under which it has, and the conditions on each of its keys.
@@ -25,12 +27,38 @@ struct TablePaths {
     let conditions = analysis.conditions(of: conjuncts)
     (self.table, self.conjuncts, self.usedColumns) = (table, conjuncts, usedColumns)
     (self.analysis, self.conditions, partners) = (analysis, conditions, Set(conditions.flatMap(\.needs)))
-    candidates = table.indexes.compactMap { index in
+    candidates = table.indexes.filter { $0.isSearched || $0.givesOrder }.compactMap { index in
       index.tests(toCover: conjuncts, conditions, analysis).map { tests in
-        (index, tests, index.keys.map { key in conditions.compactMap { $0.rewritten(for: key) } })
+        (
+          index, tests,
+          index.isSearched ? index.keys.map { key in conditions.compactMap { $0.rewritten(for: key) } } : []
+        )
       }
     }
   }
+
+  var rangeTable: RangeTable { analysis.rangeTable }
+
+  /// The columns that have one value.
+  ///
+  /// - Parameter unknown: the relations that are read later.
+  func fixedColumns(before unknown: Set<Int>) -> Set<Int> {
+    Set(conditions.lazy.filter { $0.needs.isDisjoint(with: unknown) }.compactMap(\.fixedColumn))
+  }
+
+  func findsOneRow(before unknown: Set<Int>) -> Bool {
+    table.estimates.hasUniqueKey(within: fixedColumns(before: unknown))
+  }
+
+  /// The search for values that reads the fewest rows, whatever the parameters are; nil if there is none.
+  func search(before unknown: Set<Int>) -> AccessPath? {
+    guard !conjuncts.isEmpty else { return nil }
+    let ranges = paths(before: unknown).filter { $0.semiJoin == nil && !$0.conditions.allSatisfy(\.isFlag) }
+    return (ranges + collectingPaths(before: unknown)).filter(\.tests.isEmpty).min { $0.rows < $1.rows }
+  }
+
+  /// The same by conditions that name no other relation.
+  var ownSearch: AccessPath? { search(before: Set(rangeTable.entries.indices)) }
 
   /// The partial indexes that may have the rows.
   var partialIndexes: [(conjuncts: [TypedExpression], tests: [TypedExpression])] {
@@ -42,8 +70,8 @@ struct TablePaths {
 
   /// The paths that search a range of a B-tree, or give the order.
   ///
-  /// - Parameter unknown: the relations that are read later.
-  func paths(before unknown: Set<Int>, order: [SortKey] = []) -> [AccessPath] {
+  /// - Parameter withScans: also those that read a whole index and give no order.
+  func paths(before unknown: Set<Int>, order: [SortKey] = [], withScans: Bool = false) -> [AccessPath] {
     let fixed = conditions.filter { $0.kind == .equal && $0.needs.isDisjoint(with: unknown) && !$0.isImplied }
     let order = order.filter { key in
       !key.expression.isRowIndependent && !fixed.contains { $0.key.tests(toEqual: key.expression)?.isEmpty == true }
@@ -63,9 +91,10 @@ struct TablePaths {
         (used, keyCount) = (used + next, keyCount + 1)
         guard next[0].kind.isPoint, keyCount != index.uniqueCount else { break }
       }
-      all.append(path(index, used, keyCount: keyCount, tests, order))
+      let whole = path(index, used, keyCount: keyCount, tests, order)
+      if index.isSearched || whole.order != nil { all.append(whole) }
     }
-    return all.filter { !$0.isScan || $0.order != nil }
+    return all.filter { withScans || !$0.isScan || $0.order != nil }
   }
 
   /// One condition with single values if there is any, else all bounds.
@@ -96,7 +125,7 @@ struct TablePaths {
     let columns = index.keys.compactMap { table.estimates.column($0.value) }
     if index.name != .rowKey, usedColumns?.isSubset(of: columns) != true { path.rowCost = AccessPath.lookupCost }
     let fixedCount = used.prefix { $0.kind == .equal || $0.kind == .null }.count
-    path.order = self.order(index.keys.dropFirst(fixedCount), order)
+    if index.givesOrder { path.order = self.order(index.keys.dropFirst(fixedCount), order) }
     return path
   }
 
@@ -119,7 +148,7 @@ struct TablePaths {
     let sortable = rest.prefix {
       table.estimates.column($0.expression) != nil && $0.type.sqliteOrderCollation == $0.type.sqliteCollation
     }
-    return AccessPath.Order(first: wanted[0], rest: Array(sortable), groupRows: groupRows)
+    return AccessPath.Order(first: wanted[0], isReversed: isReversed, rest: Array(sortable), groupRows: groupRows)
   }
 
   private func valueCount(_ condition: KeyCondition) -> Double {
@@ -138,7 +167,7 @@ struct TablePaths {
     case .null, .notNull:
       guard case .isNull = condition.sql else { return Self.givenShare }
       return estimates.isAnalyzed ? estimates.share([condition.sql]) : 0.5
-    case .lower, .upper: return 1 / 3
+    case .lower, .upper: return Self.boundShare
     case .narrow: return Self.narrowShare
     }
   }
@@ -167,6 +196,13 @@ struct TablePaths {
     }
   }
 
+  func collectingPaths(before unknown: Set<Int>) -> [AccessPath] {
+    collectingPaths(before: unknown) {
+      SQLWriter(rangeTable: rangeTable, place: .storage, tables: [table.relation: .slot(0)])
+        .hasKeyTable(for: $0, of: table.relation)
+    }
+  }
+
   private func mayBeUnion(_ condition: TypedExpression) -> Bool {
     condition.disjuncts.count <= ConditionAnalysis.maximumBranches
       && condition.freeRelations(analysis.rangeTable) == [table.relation]
@@ -176,7 +212,9 @@ struct TablePaths {
     -> [AccessPath]?
   {
     let (branches, rangeTable) = (condition.disjuncts, analysis.rangeTable)
-    guard mayBeUnion(condition), !condition.isVolatile(rangeTable) else { return nil }
+    guard branches.count <= ConditionAnalysis.maximumBranches, !condition.isVolatile(rangeTable),
+      condition.freeRelations(rangeTable).subtracting([table.relation]).isDisjoint(with: unknown)
+    else { return nil }
     // The other conditions may give the first keys of an index, or admit a partial one.
     let others = conjuncts.filter { if case .or = $0 { false } else { !$0.hasSubquery } }
     var found: [AccessPath] = []

@@ -49,6 +49,7 @@ struct ModifyPlanner {
     let rows = try RowwisePlanner(
       name, alias: alias, with, event, analyzer, among: isAmongItems ? items : nil,
       assigning: assignments?.first?.targets.first?.column, heir: heir)
+    if !isAmongItems { try analyzer.applyHints(of: name, to: rows.target.relation) }
     let joined = isAmongItems ? rows.joined : try analyzer.analyzeFrom(items, rows.scope, outer: rows.outer)
     analyzer.clause = .whereClause
     orderBy = try analyzer.expressions.sortKeys(mysql?.orderBy ?? [], rows.scope)
@@ -211,14 +212,14 @@ struct ModifyPlanner {
   /// Whether MySQL's LIMIT takes the first rows of a scan of the whole table. SQLite must not scan a narrower index instead.
   private var limitsTableScan: Bool {
     guard limit != nil, orderBy.isEmpty, !rows.target.isView else { return false }
-    let scan = ScanOrder(
-      target, condition?.conjuncts ?? [], unread: [target], analyzer.rangeTable, analyzer.planner.image)
-    return scan?.selectivity == 0
+    return scan(sortedBy: [])?.path.isScan == true
   }
 
-  private func scanOrder(after keys: [SortKey]) -> [SortKey] {
-    ScanOrder(target, condition?.conjuncts ?? [], unread: [target], analyzer.rangeTable, analyzer.planner.image)?
-      .keys(after: keys, reading: nil) ?? []
+  private func scanOrder(after keys: [SortKey]) -> [SortKey] { scan(sortedBy: keys)?.keys ?? [] }
+
+  private func scan(sortedBy keys: [SortKey]) -> ScanOrder? {
+    let paths = PathPlanner(analyzer.planner).paths(of: target, where: condition?.conjuncts ?? [], analyzer.rangeTable)
+    return ScanOrder(paths, before: [], sortedBy: keys)
   }
 
   // MARK: - On the tablets
@@ -262,7 +263,7 @@ struct ModifyPlanner {
       action.event == .delete
       ? "" : " SET " + UnvalidatedChecks.sets(sets, of: table, analyzer.planner).joined(separator: ", ")
     var text: SQLText = action.event == .delete ? "DELETE FROM " : "UPDATE "
-    writer.paths = PathPlanner(analyzer.planner, rules: analyzer.planner.session.rules)
+    writer.paths = PathPlanner(analyzer.planner)
     let goal = SearchGoal(
       ignoresOrder: rows.returning.values.isEmpty && !shiftsKeys && !computed.contains(where: \.isVolatile))
     if !givesKey,

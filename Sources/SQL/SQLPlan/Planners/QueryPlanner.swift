@@ -28,7 +28,7 @@ final class QueryPlanner {
     var written = written
     let given = RowPlaces.comparingKeys(in: given, &written, planner)
     var query = planner.earlierRows?.rewrite(given, &written, rules: rules) ?? given.withoutUnusedTables(written)
-    let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
+    let rewriter = Rewriter(rangeTable: written, image: image, rules: rules, paths: paths)
     var (walker, queryCount, hasRightOrFullJoin) = (QueryWalker(rangeTable: written), 0, false)
     walker.onQuery = {
       (queryCount, hasRightOrFullJoin) = (queryCount + 1, hasRightOrFullJoin || $0.hasRightOrFullJoin)
@@ -92,7 +92,7 @@ final class QueryPlanner {
       rules.contains(.hashLargeJoins) && areTogether(relations) && !parts.identifiesRows(rangeTable)
       && HashLargeJoins.applies(to: query, shards(rangeTable))
     if !parts.tables.isEmpty, parts.virtuals.isEmpty, !parts.mustStayLocal, !isHashed {
-      let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
+      let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules, paths: paths)
       // SQLite would merge them too, but only after their access paths are chosen.
       let merged = isMySQL || parts.identifiesRows(rangeTable) ? query : mergingSubqueries(of: query, rewriter)
       let joined = joiningSubqueries(of: merged, for: .aggregates, rewriter)
@@ -102,11 +102,6 @@ final class QueryPlanner {
         ordered = rewriter.rewrite(ordered) { query, _ in
           let fixed = joinOrders.apply(to: query) ?? query
           return rule.apply(to: fixed) ?? fixed
-        }
-      }
-      if isMySQL {
-        ordered = rewriter.rewriteReturned(by: ordered, passingConditions: false) {
-          DistinctScan($0, rewriter)?.onShard
         }
       }
       var writer = shards(rewriter.rangeTable).writer(for: &ordered, tables: parts.tables)
@@ -231,7 +226,7 @@ final class QueryPlanner {
 
   /// - Returns: also whether it can be the last of `QueryPlan.distributed`.
   private func distributed(by rules: Set<Rule>) throws(SQLError) -> (plan: DistributedPlan, isPlain: Bool) {
-    let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
+    let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules, paths: paths)
     var query = mergingSubqueries(of: query, rewriter)
     if rules.contains(.pushConditions), !parts.subqueries.isEmpty, !parts.tables.isEmpty, !parts.isVolatile,
       !parts.identifiesRows(rangeTable)

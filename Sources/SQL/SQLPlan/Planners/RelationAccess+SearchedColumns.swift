@@ -30,15 +30,7 @@ extension RelationAccess {
     guard let condition, !condition.hasSubquery, case .table(let table) = rangeTable[rangeID].source else {
       return false
     }
-    var fixed: Set<Int> = []
-    for case .call(let call) in condition.conjuncts where call.signature.name == "=" && call.arguments.count == 2 {
-      for (side, other) in zip(call.arguments, call.arguments.reversed()) where SQLWriter.isFixed(other) {
-        guard case .column(rangeID, let index, _) = side.unwrapped else { continue }
-        // As another type, several of the key's values may be equal.
-        let types = [side.unwrapped.type, side.type, other.type]
-        if types.allSatisfy(\.isEqualOnlyToItself) || types.allSatisfy({ $0 == side.type }) { fixed.insert(index) }
-      }
-    }
+    let fixed = ConditionAnalysis(relation: rangeID, rangeTable: rangeTable).fixedColumns(by: condition.conjuncts)
     return TableEstimates(table, rangeID, image).hasUniqueKey(within: fixed)
   }
 }

@@ -149,7 +149,7 @@ struct FrozenReadFinder {
   }
 
   private func isIndexed(_ key: TypedExpression, _ scan: Scan) -> Bool {
-    scan.tables.contains { $0.isServedByIndex(.isNull(key, isNegated: false)) }
+    scan.tables.contains { $0.indexed.isIndexed(key) }
   }
 
   /// Whether the conditions give a unique key of each table or of the changed one, directly or through the other tables.
@@ -180,7 +180,7 @@ struct FrozenReadFinder {
   private func isComputedOnce(_ test: TypedExpression, _ scan: Scan) -> Bool {
     if test.hasSubquery { return false }
     if test.relations.isEmpty { return true }
-    guard scan.tables.contains(where: { $0.isServedByIndex(test) }) else { return false }
+    guard scan.tables.contains(where: { $0.indexed.isSearchable(by: test, analyzer.rangeTable) }) else { return false }
     if case .call(let call) = test, call.signature.name == "=" { return true }
     return !isMySQL
   }

@@ -10,7 +10,9 @@ extension ScanCondition {
     }
     let bodies = bodiesBetweenRows(of: written)
     return condition.conjuncts.filter { conjunct in
-      guard conjunct.relations.contains(relation), !isServedByIndex(conjunct) else { return false }
+      guard conjunct.relations.contains(relation), !indexed.isSearchable(by: conjunct, analyzer.rangeTable) else {
+        return false
+      }
       return conjunct.contains(intoQueries: false) { part in
         guard case .call(let call) = part, call.signature.name == "current_setting",
           let name = call.arguments.first?.unwrapped.literal?.textValue?.lowercased()

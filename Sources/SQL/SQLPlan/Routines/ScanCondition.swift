@@ -7,6 +7,7 @@ struct ScanCondition {
   let analyzer: Analyzer
   let table: TableDefinition
   let relation: Int
+  var indexed: IndexedTable { IndexedTable(table, relation, analyzer.rangeTable, analyzer.planner) }
 
   /// For MySQL's dialect: chooses each conjunct from the condition with the first values, or from the one with the present values.
   func combining(_ fixed: TypedExpression, with present: () throws(SQLError) -> TypedExpression) throws(SQLError)
@@ -19,7 +20,7 @@ struct ScanCondition {
     let conjuncts = zip(fixed.conjuncts, changing.conjuncts).flatMap { first, later -> [TypedExpression] in
       if isComputedOnce(first, later) || !later.usesVariable && !later.isVolatile { return [first] }
       hasLateTest = true
-      return isServedByIndex(first) && !first.isVolatile ? [first, later] : [later]
+      return indexed.isSearchable(by: first, analyzer.rangeTable) && !first.isVolatile ? [first, later] : [later]
     }
     if !hasLateTest { analyzer.dependencies.volatileRoutines = routines }
     return analyzer.typing.conjunction(conjuncts)
@@ -32,7 +33,7 @@ struct ScanCondition {
       guard case .column = value.unwrapped else { return false }
       return items.allSatisfy(\.relations.isEmpty)
     case .call(let call):
-      guard call.signature.name == "=", isServedByIndex(condition) else { return false }
+      guard call.signature.name == "=", indexed.isSearchable(by: condition, analyzer.rangeTable) else { return false }
       // A function is called again for each further row that the index finds.
       return later.usesVariable
         || analyzer.planner.image.indexes(of: table.id).contains { index in
@@ -40,18 +41,6 @@ struct ScanCondition {
             && call.arguments.map(\.unwrapped).contains(analyzer.writes.column(index.parts[0].column - 1, of: relation))
         }
     default: return false
-    }
-  }
-
-  func isServedByIndex(_ condition: TypedExpression) -> Bool {
-    switch condition {
-    case .and(let parts), .or(let parts): return parts.allSatisfy(isServedByIndex)
-    default:
-      let operands = condition.children.filter { !$0.relations.isEmpty }
-      guard operands.count == 1, case .column(relation, let index, _) = operands[0].unwrapped else {
-        return false
-      }
-      return analyzer.planner.image.indexes(of: table.id).flatMap(\.parts).contains { $0.column == index + 1 }
     }
   }
 }

@@ -20,7 +20,7 @@ struct InnerJoin {
       tables[id] = estimates
     }
     (self.select, self.tables) = (select, tables)
-    conjuncts = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
+    conjuncts = select.conditions.flatMap(\.conjuncts)
   }
 
   /// The SELECT that joins the tables in this order.

@@ -7,8 +7,8 @@ struct ProbeExtremes {
     [.inline("\($0)($1)"), .sqlite($0), .sqlite("pg_\($0)_numeric"), .sqlite("pg_\($0)_interval")]
   }
 
-  let paths: PathPlanner
-  let rangeTable: RangeTable
+  let rewriter: Rewriter
+  private var rangeTable: RangeTable { rewriter.rangeTable }
 
   func apply(to query: Query) -> Query? {
     guard case .select(let select) = query.body, select.hasAggregates, select.groupBy.isEmpty, !select.hasWindows,
@@ -16,10 +16,10 @@ struct ProbeExtremes {
       case let calls = select.outputs(query).flatMap(\.aggregates).withoutRepeats, !calls.isEmpty,
       calls.allSatisfy({ Self.implementations.contains($0.signature.implementation) && $0.filter == nil }),
       !select.outputs(query).contains(where: \.hasSubquery), !query.isVolatile(rangeTable),
-      QueryWalker.outerRelations(of: query, rangeTable).isEmpty, let table = paths.table(id, rangeTable)
+      QueryWalker.outerRelations(of: query, rangeTable).isEmpty,
+      let known = rewriter.paths(of: id, where: select.condition?.conjuncts ?? [])
     else { return nil }
-    let conjuncts = select.condition?.conjuncts ?? []
-    let known = TablePaths(table, where: conjuncts, reading: nil, rangeTable)
+    let (table, conjuncts) = (known.table, known.conjuncts)
     var probes: [TypedExpression: TypedExpression] = [:]
     for call in calls {
       let (value, isGreatest) = (call.arguments[0], call.signature.name == "max")

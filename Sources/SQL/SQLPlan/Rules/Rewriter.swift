@@ -6,9 +6,17 @@ final class Rewriter {
   var rangeTable: RangeTable
   let image: Image
   let rules: Set<Rule>
+  let pathPlanner: PathPlanner
 
-  init(rangeTable: RangeTable, image: Image, rules: Set<Rule>) {
-    (self.rangeTable, self.image, self.rules) = (rangeTable, image, rules)
+  init(rangeTable: RangeTable, image: Image, rules: Set<Rule>, paths: PathPlanner) {
+    (self.rangeTable, self.image, self.rules, pathPlanner) = (rangeTable, image, rules, paths)
+  }
+
+  /// nil unless the relation is a table.
+  ///
+  /// - Parameter used: the columns that the query reads; nil: whole rows.
+  func paths(of id: Int, where conditions: [TypedExpression] = [], reading used: Set<Int>? = nil) -> TablePaths? {
+    pathPlanner.paths(of: id, where: conditions.flatMap(\.conjuncts), reading: used, rangeTable)
   }
 
   /// Outer queries come first. Islands stay as they are. Equal queries stay equal, so that GROUP BY still finds its columns.

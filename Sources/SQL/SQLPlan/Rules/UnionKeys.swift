@@ -20,11 +20,10 @@ struct UnionKeys {
     for link in JoinLinks(rangeTable: rangeTable, query: root, filters: filters).links {
       let (id, source) = (link.column.relation, link.source.relation)
       guard inUnions.contains(id), !inUnions.contains(source), all[id] == nil, let own = shards.predicates[source],
-        let table = TableEstimates(source, rangeTable, shards.image), !table.searched(own).isEmpty,
-        table.estimate(own).rows <= Self.fewRows
+        let search = shards.paths.paths(of: source, where: own, rangeTable)?.ownSearch, search.rows <= Self.fewRows
       else { continue }
       let keys = Query(Select(targets: [column(link.source)], from: [.relation(source)], condition: .all(own)))
-      all[id] = [column(link.column).isAmong(keys)]
+      all[id] = [.among([column(link.column)], keys)]
     }
     return all
   }

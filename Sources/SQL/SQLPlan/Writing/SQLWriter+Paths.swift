@@ -8,7 +8,9 @@ extension SQLWriter {
     let wanted = wantedRows.take()
     // If SQLite merges it into a join, another index may be the best.
     guard paths != nil, !isInSource || query.plainBranches == nil else { return nil }
-    return plannedSearch(select, SearchGoal(select, query, wantedRows: wanted))
+    var goal = SearchGoal(select, query, wantedRows: wanted)
+    if rangeTable.keepsScanOrder { goal.wantedOrder = select.wantedOrder(in: query) }
+    return plannedSearch(select, goal)
   }
 
   mutating func plannedSearch(_ select: Select, _ goal: SearchGoal) -> Search? {

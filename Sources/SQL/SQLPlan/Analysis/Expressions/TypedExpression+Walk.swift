@@ -166,6 +166,11 @@ extension Query {
   }
 }
 
+extension Select {
+  /// Those of its joins, and WHERE.
+  var conditions: [TypedExpression] { from.flatMap(\.conditions) + [condition].compactMap(\.self) }
+}
+
 extension FromNode {
   /// The conditions of its joins.
   var conditions: [TypedExpression] {
