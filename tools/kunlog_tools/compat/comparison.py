@@ -32,12 +32,12 @@ KINDS = {
 
 
 def is_ordered(sql: str) -> bool:
-    """Whether the outermost query has an ORDER BY."""
+    """Whether the outermost query has an ORDER BY, other than in an index hint."""
     text, depth, outside = STRING.sub("''", sql), 0, []
     for character in text:
         depth += (character == "(") - (character == ")")
         outside.append(character if depth == 0 else " ")
-    return re.search(r"\border\s+by\b", "".join(outside), re.IGNORECASE) is not None
+    return re.search(r"(?<!\bfor )\border\s+by\b", "".join(outside), re.IGNORECASE) is not None
 
 
 def failure(answers: list[Answer]) -> Answer | None:

@@ -2,6 +2,7 @@
 
 import select
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from psycopg import pq
@@ -65,7 +66,7 @@ class Connection:
 
     def reconnect(self) -> None:
         """A session like that of a new file."""
-        self.handle.finish()
+        self.close()
         self.handle = self.open()
         self.prepare()
 
@@ -87,13 +88,13 @@ class Connection:
         return pq.TransactionStatus(self.handle.transaction_status).name
 
     def run(
-        self, sql: str, copy_data: str | None = None, parameters: list[str] | None = None, is_binary: bool = True
+        self, sql: str, copy_data: str | None = None, parameters: Sequence[object] | None = None, is_binary: bool = True
     ) -> list[Answer]:
         """All answers to a message. With parameters, also with none, it goes by the extended protocol, and values come in
         their binary forms unless `is_binary` is false."""
         try:
             if parameters is not None:
-                values = [value.encode() for value in parameters]
+                values = [str(value).encode() for value in parameters]
                 self.handle.send_query_params(sql.encode(), values, result_format=int(is_binary))
             else:
                 self.handle.send_query(sql.encode(errors="surrogateescape"))

@@ -46,6 +46,7 @@ class Joins:
             indexes = self.chance.sample(["near", "far", "wide", "word", "price", "token", "near, far"], 3)
             setup += [f"CREATE INDEX ON {name} ({columns})" for columns in indexes]
         yield from (outcome for sql in setup if (outcome := self.sessions.run(sql)).difference)
+        self.sessions.layout.arrange(list(TABLES))
         (names,) = self.sessions.kunlog.run("SELECT name FROM pg_settings WHERE name LIKE 'kunlog.enable%' ORDER BY 1")
         rules = [str(name) for (name,) in names.rows or []]
         halfway = (time.monotonic() + deadline) / 2

@@ -3,6 +3,9 @@
 import re
 from collections.abc import Callable
 
+from kunlog_tools.bench.common import wait_until
+from kunlog_tools.cluster import Cluster
+
 from .connection import Answer
 
 PARTITIONS = 4
@@ -26,6 +29,12 @@ def ends_with_columns(sql: str) -> bool:
 class Layout:
     """Tables as the statements say: each on the shard that Kunlog chooses."""
 
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster = cluster
+
+    def arrange(self, tables: list[str]) -> None:
+        """A generator calls this once its tables have their rows and indexes."""
+
     def create(self, sql: str, run: Run) -> list[Answer]:
         """Runs any statement; a CREATE TABLE in the layout's way."""
         table = TABLE.match(sql)
@@ -40,8 +49,7 @@ class Layout:
 class Spread(Layout):
     """Tables on one shard after the other, so that joins and transactions meet several."""
 
-    def __init__(self) -> None:
-        self.created = 0
+    created = 0
 
     def create_table(self, sql: str, _name: str, _first: str, run: Run) -> list[Answer]:
         self.created += 1
@@ -73,4 +81,25 @@ class Grouped(Partitioned):
         return run(f"{sql} WITH (shard = all)") if name == "small" else super().create_table(sql, name, first, run)
 
 
-LAYOUTS: dict[str, Callable[[], Layout]] = {"plain": Layout, "shards": Spread, "partitions": Partitioned, "group": Grouped}
+class MySQLPartitioned(Layout):
+    def create_table(self, sql: str, _name: str, first: str, run: Run) -> list[Answer]:
+        return run(f"{sql} PARTITION BY HASH ({first}) PARTITIONS {PARTITIONS}")
+
+
+class Split(Layout):
+    """Tables in pieces on both shards, by hash and by range in turn. Up to three indexes of each are made global."""
+
+    def arrange(self, tables: list[str]) -> None:
+        psql = self.cluster.database.psql
+        for place, table in enumerate(tables):
+            cuts = ["--at=1", "--at=2", "--at=400"] if place % 2 else ["--into=3"]
+            self.cluster.run("table", "split", table, "--alone", "--spread", *cuts)
+            for index in psql(f"SELECT indexrelid::regclass FROM pg_index WHERE indrelid = '{table}'::regclass"
+                              " AND NOT indisprimary ORDER BY indexrelid LIMIT 3").splitlines():
+                psql(f"ALTER INDEX {index} SET (global = true)")
+        unfinished = "SELECT index_name FROM kunlog.global_indexes WHERE state <> 'readable'"
+        wait_until("the global indexes are readable", lambda: not psql(unfinished))
+
+
+LAYOUTS = {"plain": Layout, "shards": Spread, "partitions": Partitioned, "group": Grouped, "pieces": Split}
+MYSQL_LAYOUTS = {"plain": Layout, "partitions": MySQLPartitioned, "pieces": Split}

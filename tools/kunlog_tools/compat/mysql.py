@@ -1,4 +1,5 @@
-"""A scratch MariaDB, and the check that what the SQL file `dump` leaves in it goes to Kunlog and back by mysqldump."""
+"""Sessions of MySQL's protocol, a scratch MariaDB, and the check that what the SQL file `dump` leaves in it goes to Kunlog and back
+by mysqldump."""
 
 import argparse
 import contextlib
@@ -7,7 +8,7 @@ import os
 import re
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import mysql.connector
@@ -17,6 +18,9 @@ from kunlog_tools.bench.sharded import MariaDBServer, require_mariadb
 from kunlog_tools.cluster import quick_start
 from kunlog_tools.program import find_kunlog
 
+from .connection import Answer, Connection, Lost
+
+DATABASE = "compared"
 TABLES = ROOT / "Tests/SQLTests/Files/mysql/dump.sql"
 # Kunlog's defaults, which differ from MariaDB's in zero dates.
 SQL_MODE = "STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
@@ -34,8 +38,50 @@ def connect(port: int, timeout: int = 60, user: str = "abc", uses_tls: bool = Fa
     return connection
 
 
-def plain(value: object) -> object:
-    return bytes(value) if isinstance(value, bytearray) else sorted(value) if isinstance(value, set) else value
+def text(value: object) -> str | None:
+    if isinstance(value, bytes | bytearray):
+        return value.decode(errors="surrogateescape")
+    return None if value is None else str(sorted(value) if isinstance(value, set) else value)
+
+
+def execute(connection: Any, sql: str, parameters: Sequence[object] | None = None) -> Answer:
+    """With parameters, also with none, the statement is prepared. Raises the driver's errors."""
+    with contextlib.closing(connection.cursor(raw=True) if parameters is None else connection.cursor(prepared=True)) as cursor:
+        cursor.execute(sql, parameters)
+        if not cursor.with_rows:
+            return Answer(f"{cursor.rowcount} rows")
+        # The driver's fetchall waits for ever after an error behind a binary row.
+        return Answer(names=list(cursor.column_names), rows=[tuple(map(text, row)) for row in iter(cursor.fetchone, None)])
+
+
+class MySQLConnection(Connection):
+    """Its `information` is the port. An answer's `sqlstate` is the error's number."""
+
+    handle: Any
+
+    def open(self) -> Any:
+        return connect(int(self.information))
+
+    def close(self) -> None:
+        self.handle.close()
+
+    @property
+    def in_transaction(self) -> bool:
+        return bool(self.handle.in_transaction)
+
+    @property
+    def status(self) -> str:
+        return "INTRANS" if self.in_transaction else "IDLE"
+
+    def run(
+        self, sql: str, copy_data: str | None = None, parameters: Sequence[object] | None = None, is_binary: bool = True
+    ) -> list[Answer]:
+        try:
+            return [execute(self.handle, sql, parameters)]
+        except mysql.connector.Error as error:
+            if error.errno < 0 or 2000 <= error.errno < 3000 or isinstance(error, mysql.connector.errors.ReadTimeoutError):
+                raise Lost(f"{self.name}: {error}: {sql}") from None
+            return [Answer(sqlstate=str(error.errno), message=str(error.msg))]
 
 
 @contextlib.contextmanager
@@ -76,9 +122,9 @@ def dump_differences(mariadb: int, kunlog: int) -> list[str]:
     def dump(port: int, *options: str) -> bytes:
         return client("mysqldump", port, "--skip-comments", "--order-by-primary", "--add-drop-database", *options, "-B", "compat")
 
-    def lines(text: bytes) -> list[str]:
+    def lines(dumped: bytes) -> list[str]:
         # Compute nodes reserve values in ranges.
-        return re.sub(r" AUTO_INCREMENT=\d+", "", text.decode(errors="backslashreplace")).splitlines()
+        return re.sub(r" AUTO_INCREMENT=\d+", "", dumped.decode(errors="backslashreplace")).splitlines()
 
     first = dump(mariadb)
     client("mariadb", kunlog, script=first)

@@ -65,6 +65,7 @@ class Generated:
         self.sessions.compares_modifiers = False
         for table in TABLES:
             yield from self.fill(table, create=True)
+        self.sessions.layout.arrange([table.name for table in TABLES])
         while self.ran < count and time.monotonic() < deadline:
             self.ran += 1
             if self.ran % 4:

@@ -1,4 +1,4 @@
-"""A session of PostgreSQL and one of Kunlog that are told the same and stay alike."""
+"""A session of the reference (PostgreSQL or MariaDB) and one of Kunlog that are told the same and stay alike."""
 
 import re
 from dataclasses import dataclass
@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from .comparison import Difference, compare, failure
 from .connection import Answer, Connection, Lost
 from .layouts import Layout
+from .mysql import DATABASE, MySQLConnection
 
 # Also as one of several statements in a message.
 CONTROL = re.compile(
@@ -38,10 +39,10 @@ class Outcome:
 
 
 class Sessions:
-    """Both systems. What Kunlog refuses has no effect on PostgreSQL either."""
+    """Both systems. What Kunlog refuses has no effect on the reference either."""
 
-    def __init__(self, postgresql: Connection, kunlog: Connection, layout: Layout) -> None:
-        self.postgresql, self.kunlog, self.layout = postgresql, kunlog, layout
+    def __init__(self, reference: Connection, kunlog: Connection, layout: Layout) -> None:
+        self.reference, self.kunlog, self.layout = reference, kunlog, layout
         self.compares_modifiers = True
 
     def run(self, sql: str, copy_data: str | None = None, parameters: list[str] | None = None) -> Outcome:
@@ -54,23 +55,23 @@ class Sessions:
             self.kunlog.reconnect()
         undone = (
             failure(found) is not None
-            and not self.postgresql.in_transaction
+            and not self.reference.in_transaction
             and not CONTROL.search(sql)
             and not ALONE.match(sql)
         )
         if undone:
-            self.postgresql.run("BEGIN")
-        expected = self.postgresql.run(sql, copy_data, parameters)
+            self.reference.run("BEGIN")
+        expected = self.reference.run(sql, copy_data, parameters)
         if undone:
-            self.postgresql.run("ROLLBACK")
+            self.reference.run("ROLLBACK")
         self.align()
         return Outcome(sql, expected, found, lost or compare(expected, found, sql, self.compares_modifiers))
 
     def align(self) -> None:
         """Both in a block, both in a failed one, or both in none."""
-        if self.postgresql.status == self.kunlog.status:
+        if self.reference.status == self.kunlog.status:
             return
-        sessions = (self.postgresql, self.kunlog)
+        sessions = (self.reference, self.kunlog)
         if all(session.in_transaction for session in sessions):
             for session in sessions:
                 session.run("SELECT 1 / 0")
@@ -80,8 +81,12 @@ class Sessions:
 
     def clear(self) -> None:
         """New sessions, and a database without objects of a user."""
-        for session in (self.postgresql, self.kunlog):
+        for session in (self.reference, self.kunlog):
             session.reconnect()
+            if isinstance(session, MySQLConnection):
+                for command in ("DROP DATABASE IF EXISTS", "CREATE DATABASE", "USE"):
+                    session.run(f"{command} {DATABASE}")
+                continue
             for (schema,) in session.run(SCHEMAS)[0].rows or []:
                 session.run(f'DROP SCHEMA "{schema}" CASCADE')
             for kind, schema, name in session.run(OBJECTS)[0].rows or []:

@@ -13,7 +13,7 @@ import mysql.connector
 
 from kunlog_tools.bench.common import Failure
 from kunlog_tools.compat.connection import TIMEOUT, Answer, Connection, Lost
-from kunlog_tools.compat.mysql import SQL_MODE, connect, login, plain
+from kunlog_tools.compat.mysql import SQL_MODE, connect, execute, login
 
 from .steps import RECEIVE, SCHEMA, STRING, SUBSCRIBE, Sending, Step, tokens
 from .subscriber import Subscriber
@@ -225,30 +225,19 @@ class MySQLServer(Server):
     uses_tls = False
 
     def run(self, step: Step) -> Answer:
-        is_prepared = step.sending is Sending.PARAMETERS
         try:
             if step.session not in self.connections:
                 self.connections[step.session] = connect(self.port(step.session), TIMEOUT_SECONDS, uses_tls=self.uses_tls)
-            connection = self.connections[step.session]
-            with contextlib.closing(connection.cursor(prepared=True) if is_prepared else connection.cursor(raw=True)) as cursor:
-                cursor.execute(*self.with_parameters(step.sql) if is_prepared else [step.sql])
-                if not cursor.with_rows:
-                    # For a definition, MariaDB counts the rows that it copies.
-                    return Answer(f"{cursor.rowcount} rows" if step.is_write else "ok")
-                # The driver's fetchall waits for ever after an error behind a binary row.
-                rows = [tuple(self.text(value) for value in row) for row in iter(cursor.fetchone, None)]
-                return Answer(names=list(cursor.column_names), rows=rows)
+            sql, parameters = self.with_parameters(step.sql) if step.sending is Sending.PARAMETERS else (step.sql, None)
+            answer = execute(self.connections[step.session], sql, parameters)
+            # For a definition, MariaDB counts the rows that it copies.
+            return Answer("ok") if answer.rows is None and not step.is_write else answer
         except mysql.connector.Error as error:
             is_late = isinstance(error, mysql.connector.errors.ReadTimeoutError)
             if is_late or error.errno < 0 or 2000 <= error.errno < 3000:
                 self.close()
                 return Answer(sqlstate=TIMEOUT if is_late else LOST, message=str(error.msg))
             return Answer(sqlstate=str(error.errno), message=str(error.msg))
-
-    @staticmethod
-    def text(value: object) -> str | None:
-        value = plain(value)
-        return None if value is None else value.decode(errors="surrogateescape") if isinstance(value, bytes) else str(value)
 
     @staticmethod
     def with_parameters(sql: str) -> tuple[str, list[object]]:

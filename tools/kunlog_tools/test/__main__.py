@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from kunlog_tools import ROOT
-from kunlog_tools.compat.layouts import LAYOUTS
+from kunlog_tools.compat.layouts import LAYOUTS, MYSQL_LAYOUTS
 
 from . import shares
 from .builds import TEST_PROGRAM, TIMEOUT_SECONDS, Outcome, build, run, swift_tests
@@ -32,7 +32,7 @@ LINT = {"lint": ["tools/lint"], "lint.prove": ["tools/lint", "--prove"]}
 # These need only the program, so they run while the tests are compiled.
 EARLY = {
     "check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-sessions", "check-streams", "joins",
-    "partitions", "reference"}
+    "partitions", "paths-mysql", "reference"}
 # These are large by nature, so they need the optimized build. The usual run leaves them out.
 LARGE = {"long", "mutants", "counts"}
 # These wait for nothing that could time out, so they run beside the other test targets, with the processor time that those leave.
@@ -44,6 +44,8 @@ UNTIMED = {
 PATIENT = {"MySQLTablesTests", "SQLTests"}
 # The usual run has time for one check of each pair. The share chooses it.
 ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
+# It also has time for only one of these, in one of its layouts. Splitting tables takes the time of the joins.
+GENERATED = {"joins": list(LAYOUTS), "paths-mysql": list(MYSQL_LAYOUTS)}
 # These need a quiet machine, so they run when all others have ended.
 ALONE = {"long", "counts"}
 
@@ -66,7 +68,8 @@ def scripts(program: str) -> Checks:
         "check-audit": ["tools/check-audit", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "check-mysql-shards": mysql_shards(program, [part for parts in shares.MYSQL_SHARD_PARTS for part in parts]),
-        "joins": ["tools/compat", "--kunlog", program, "--joins", "40", "--paths", "24"],
+        "joins": ["tools/compat", "--kunlog", program, "--joins", "32", "--paths", "18"],
+        "paths-mysql": ["tools/compat", "--kunlog", program, "--mysql", "--paths", "18"],
         "reference": ["tools/reference", program, "--check"],
     }
 
@@ -98,7 +101,10 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
     os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
-    if not arguments.all and (arguments.share or names & {"long", "mutants", "SQLTests", "check-audit"}):
+    if arguments.all:
+        for name in GENERATED:
+            checks[name] += ["--paths", "200"]
+    elif arguments.share or names & {"long", "mutants", "SQLTests", "check-audit"}:
         number = arguments.share or shares.number_of_commit()
         share = shares.share(number, program)
         os.environ["KUNLOG_TEST_SHARE"] = str(number)
@@ -108,7 +114,10 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
             chosen_import = shares.IMPORTS[number % len(shares.IMPORTS)]
             checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, chosen_import]
             checks["check-mysql-shards"] = mysql_shards(program, shares.MYSQL_SHARD_PARTS[number % len(shares.MYSQL_SHARD_PARTS)])
-            checks["joins"] += ["--layouts", list(LAYOUTS)[number % len(LAYOUTS)]]
+            runs = [(name, layout) for name, layouts in GENERATED.items() for layout in layouts]
+            chosen, layout = runs[number % len(runs)]
+            checks[chosen] += ["--layouts", layout, *(["--joins", "0"] if layout == "pieces" else [])]
+            names -= GENERATED.keys() - {chosen}
             for pair in ALTERNATING:
                 del checks[pair[number % 2]]
         search = checks.pop("mutants")
