@@ -126,6 +126,7 @@ extension DefinitionCommands {
       options.condition = try planner.indexExpression(
         condition, .condition, of: table, text: text, allowsRoutines: statement.operators.isEmpty)
     }
+    options.extendKeys(of: parts, table, session.image)
     return IndexDraft(
       name: statement.name, tableID: table.id, parts: parts, isUnique: statement.isUnique, options: options)
   }
@@ -229,6 +230,16 @@ extension DefinitionCommands {
         .featureNotSupported, "unique indexes over type \(type.displayName) are not supported")
     }
     return result
+  }
+}
+
+extension IndexOptions {
+  /// Sets `hasExtendedKeys` if an index with these parts needs it, and the cluster's level allows it.
+  mutating func extendKeys(of parts: [IndexDefinition.Part], _ table: TableDefinition, _ image: Image) {
+    guard !isOrdered, image.featureLevel >= FeatureLevel.extendedKeys, condition?.isComputed != true,
+      condition != nil || parts.contains(where: { table.type(of: $0).isRangeOrMultirange })
+    else { return }
+    (hasTypedKeys, hasExtendedKeys) = (true, true)
   }
 }
 

@@ -8,14 +8,15 @@ enum IndexWarning {
   /// For GIN, GiST and other methods without an order; nil if queries can use the index.
   static func unused(_ index: IndexDefinition, on table: TableDefinition, _ image: Image) -> SQLNotice? {
     guard !index.options.isOrdered else { return nil }
-    var whole = index
-    whole.options.condition = nil
     let rowKeys = Set(image.family(of: table.id).map { TabletSchema.keyColumns($0, indexes: image.indexes(of: $0.id)) })
     let reason: String
-    if KeyTable.tables(of: whole, in: table).isEmpty {
-      reason = "Queries use only GIN indexes on jsonb or arrays, and indexes for text search."
-    } else if index.options.condition != nil {
-      reason = "The index is partial."
+    if index.options.condition?.isComputed == true {
+      reason = "Its condition calls a function that only compute nodes can run."
+    } else if KeyTable.tables(of: index, in: table).isEmpty {
+      reason =
+        image.featureLevel < FeatureLevel.extendedKeys
+        ? "Below feature level 30, queries use only GIN indexes on jsonb or arrays, and text indexes, and no partial ones."
+        : "Queries use only GIN indexes on jsonb or arrays, and indexes of ranges or for text search."
     } else if rowKeys.count > 1 {
       reason = "A partition has a primary key of its own."
     } else {

@@ -107,7 +107,7 @@ struct InlinedFunctions {
     return changed
   }
 
-  /// REINDEX: computes stored values again, and builds the indexes again whose inlined or built-in functions have changed.
+  /// REINDEX: computes stored values again, and builds the indexes again that lack key tables, or whose functions have changed.
   func reindex(_ indexes: [IndexDefinition]) async throws(SQLError) {
     for id in Set(indexes.map(\.tableID)).sorted() { try await renewGeneratedColumns(of: id) }
     try await session.definitions.computedValues.refill(indexes)
@@ -160,7 +160,7 @@ struct InlinedFunctions {
     }
   }
 
-  /// The index with the present bodies of its functions; nil if it has them already.
+  /// The index with the present bodies of its functions and all its key tables; nil if it has them already.
   private func renewed(_ id: ObjectID) throws(SQLError) -> IndexDraft? {
     guard let index = session.image.indexes[id], let table = session.image.tables[index.tableID] else { return nil }
     let planner = session.state.alterationPlanner(session.image).forStoredText
@@ -184,6 +184,8 @@ struct InlinedFunctions {
     var (parts, options) = (index.parts, index.options)
     for place in parts.indices { parts[place].expression = try translated(parts[place].expression, .key) }
     options.condition = try translated(options.condition, .condition)
+    // A new index would lack the stored values.
+    if index.computedValues.isEmpty { options.extendKeys(of: parts, table, session.image) }
     guard parts != index.parts || options != index.options else { return nil }
     return IndexDraft(name: index.name, tableID: table.id, parts: parts, isUnique: index.isUnique, options: options)
   }

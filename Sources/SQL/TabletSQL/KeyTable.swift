@@ -1,7 +1,7 @@
 import Metadata
 import SQLTypes
 
-/// A column or an expression of a GIN index as a table beside the tablet's own: one row for each key of each row.
+/// A column or an expression of a GIN or GiST index as a table beside the tablet's own: one row for each key of each row.
 ///
 /// Triggers keep it current whatever changes the rows: statements, the shard's log on followers, a move. Its columns are
 /// `k`, the key, and `p1`, `p2` …, the row's primary key in the order of the table's columns.
@@ -22,9 +22,16 @@ package struct KeyTable: Sendable, Hashable {
     case asciiTrigrams
     /// MySQL's FULLTEXT.
     case words
+    /// Of a range or a multirange: see `RangeIndexKeys`.
+    case ranges
 
     /// Whether the keys are texts, not hashes.
-    package var hasTexts: Bool { self == .lexemes || self == .trigrams || self == .asciiTrigrams || self == .words }
+    package var hasTexts: Bool {
+      switch self {
+      case .document, .paths, .elements: false
+      case .lexemes, .trigrams, .asciiTrigrams, .words, .ranges: true
+      }
+    }
 
     /// The function that gives the keys of a value as a JSON array.
     package var keys: FunctionImplementation {
@@ -36,6 +43,7 @@ package struct KeyTable: Sendable, Hashable {
       case .trigrams: .sqlite("pg_index_trigrams")
       case .asciiTrigrams: .inline("pg_index_trigrams(pg_ascii_only($1))")
       case .words: .sqlite("pg_index_words")
+      case .ranges: .sqlite("pg_index_range")
       }
     }
   }
@@ -46,16 +54,23 @@ package struct KeyTable: Sendable, Hashable {
   package let kind: Kind
   /// The column or expression, as SQL over the table's columns.
   package let value: String
+  /// That of a partial index, in the same form.
+  private let condition: String?
 
-  /// Those of an index; empty if no query can use it: other kinds, other types, and partial indexes.
+  /// Those of an index; empty if no query can use it: other kinds, other types, and older partial indexes.
   package static func tables(of index: IndexDefinition, in table: TableDefinition) -> [KeyTable] {
-    guard index.options.method == "gin" || index.options.hasTypedKeys, index.options.condition == nil else { return [] }
+    let options = index.options
+    guard options.method == "gin" || options.hasTypedKeys, options.condition == nil || options.hasExtendedKeys else {
+      return []
+    }
     return index.parts.enumerated().compactMap { place, part in
       let type = part.expression?.type ?? table.columns[part.column - 1].type
       let kind: Kind
-      if index.options.hasTypedKeys, let texts = textKind(type, operatorClass: part.operatorClass) {
+      if options.hasExtendedKeys, type.isRangeOrMultirange || part.operatorClass == IndexDefinition.Part.rangeClass {
+        kind = .ranges
+      } else if options.hasTypedKeys, let texts = textKind(type, operatorClass: part.operatorClass) {
         kind = texts
-      } else if index.options.method != "gin" || part.expression != nil && !index.options.hasTypedKeys {
+      } else if options.method != "gin" || part.expression != nil && !options.hasTypedKeys {
         return nil
       } else if type.oid == SQLType.jsonb.oid {
         kind = part.operatorClass == "jsonb_path_ops" ? .paths : .document
@@ -66,7 +81,8 @@ package struct KeyTable: Sendable, Hashable {
       }
       return KeyTable(
         indexID: index.id, part: place + 1, kind: kind,
-        value: part.expression?.storageExpression ?? TabletSchema.quoted(table.columns[part.column - 1].name))
+        value: part.expression?.storageExpression ?? TabletSchema.quoted(table.columns[part.column - 1].name),
+        condition: options.condition?.storageExpression)
     }
   }
 
@@ -114,7 +130,7 @@ package struct KeyTable: Sendable, Hashable {
   ) -> [String] {
     let target = TabletSchema.quoted(TabletSchema.tableName(tablet))
     let names = table.declaredColumns.map(\.name) + table.valueNumbers.map(IndexValue.columnName)
-    let read = names.filter { value.contains(TabletSchema.quoted($0)) && !key.contains($0) } + key
+    let read = names.filter { keysOfRow.contains(TabletSchema.quoted($0)) && !key.contains($0) } + key
     let columns = read.map(TabletSchema.quoted)
     func row(_ state: String) -> String {
       "(SELECT \(columns.map { "\(state).\($0) AS \($0)" }.joined(separator: ", ")))"
@@ -123,7 +139,7 @@ package struct KeyTable: Sendable, Hashable {
     let delete =
       "DELETE FROM \(quotedName) WHERE k IN (SELECT e.value FROM \(keys(from: row("OLD"), key))) AND "
       + key.enumerated().map { "p\($0 + 1) = OLD.\(TabletSchema.quoted($1))" }.joined(separator: " AND ")
-    let isChanged = columns.map { "OLD.\($0) IS NOT NEW.\($0)" }.joined(separator: " OR ")
+    let isChanged = columns.map { "OLD.\($0) IS NOT NEW.\($0) COLLATE BINARY" }.joined(separator: " OR ")
     func trigger(_ event: String, _ when: String, _ body: String) -> String {
       "CREATE TRIGGER IF NOT EXISTS main.\(TabletSchema.quoted("\(name)_\(event)")) AFTER \(when) BEGIN \(body); END"
     }
@@ -143,8 +159,13 @@ package struct KeyTable: Sendable, Hashable {
   /// The keys `e` of rows `r`. The inner query keeps the table's column names apart from those of `json_each`.
   private func keys(from rows: String, _ key: [String]) -> String {
     let columns = key.enumerated().map { "\(TabletSchema.quoted($1)) AS p\($0 + 1)" }.joined(separator: ", ")
-    return
-      "(SELECT \(kind.keys.sql(arguments: [value], types: [])) AS j, \(columns) FROM \(rows)) AS r, json_each(r.j) AS e"
+    return "(SELECT \(keysOfRow) AS j, \(columns) FROM \(rows)) AS r, json_each(r.j) AS e"
+  }
+
+  /// SQL for a row's keys. The value may fail in rows that a partial index leaves out.
+  private var keysOfRow: String {
+    let keys = kind.keys.sql(arguments: [value], types: [])
+    return condition.map { "CASE WHEN \($0) THEN \(keys) END" } ?? keys
   }
 
   private static func places(_ key: [String]) -> String {

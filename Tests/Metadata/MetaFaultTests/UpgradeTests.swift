@@ -59,7 +59,7 @@ extension MetaFaults {
       // The storage node of this test is a name only: it does not answer.
       let late = try await group.kunlog(["cluster", "upgrade", "--force"])
       #expect(late.code == .code(0), "\(late.errors)")
-      #expect(late.output == "the cluster is at feature level 29\n")
+      #expect(late.output == "the cluster is at feature level 30\n")
       let result = try await client.append([transaction(1)])
       #expect(result.events.map(\.kind) == ["TransactionDecided"])
       try await load.progress(50)

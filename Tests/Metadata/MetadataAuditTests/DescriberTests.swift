@@ -111,7 +111,7 @@ struct DescriberTests {
       ]
     ) { describe(.index(index($0))) }
     check(
-      IndexOptions(), ignoring: ["hasTypedKeys"],
+      IndexOptions(), ignoring: ["hasTypedKeys", "hasExtendedKeys"],
       [
         { $0.method = "gin" }, { $0.includedColumns = [2] }, { $0.condition = expression },
         { $0.deferral = .initiallyDeferred }, { $0.nullsAreEqual = true }, { $0.exclusion = ["="] },

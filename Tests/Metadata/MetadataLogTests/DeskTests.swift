@@ -222,18 +222,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(29), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(30), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(30)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(31)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 29, not 30",
+            .featureNotSupported, "the leader understands feature level 30, not 31",
             hint: "Run a newer version of kunlog.")))
   }
 

@@ -41,7 +41,7 @@ import Testing
         "migrations", "schema_changes", "streams", "epochs", "manager", "compaction_holds", "notes", "requests",
       ])
     #expect(try value(tree, "/cluster/name") == "test")
-    #expect(try value(tree, "/cluster/feature_level") == "29")
+    #expect(try value(tree, "/cluster/feature_level") == "30")
     #expect(try value(tree, "/nodes/1/port") == "7000")
     #expect(try value(tree, "shards/2/replicas/") == "2")
     #expect(try value(tree, "/shards/1/tablets") == "1")

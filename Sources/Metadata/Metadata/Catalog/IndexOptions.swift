@@ -40,6 +40,8 @@ package struct IndexOptions: Sendable, Hashable {
   /// Whether tablets know the types and operator classes of its parts, which they need for the keys of texts and of
   /// expressions. Older indexes have no such keys.
   package var hasTypedKeys = false
+  /// Whether tablets have keys for its ranges, and also if it is partial. Older indexes have no such keys.
+  package var hasExtendedKeys = false
   /// NULLS NOT DISTINCT, of a unique index.
   package var nullsAreEqual = false
   /// Of an exclusion constraint: for each part, the operator by which two rows must not agree.
@@ -90,8 +92,14 @@ extension IndexDraft {
 extension IndexDefinition.Part {
   /// The operator class of a `tsvector`.
   package static let lexemeClass = "tsvector_ops"
+  /// The operator class by which tablets recognize a range or a multirange.
+  package static let rangeClass = "range_ops"
 
   fileprivate var isPlain: Bool { expression == nil && operatorClass == nil }
+}
+
+extension SQLType {
+  package var isRangeOrMultirange: Bool { withoutDomain.category == .range }
 }
 
 extension Image {

@@ -92,6 +92,7 @@ extension TableDefinition {
 
 extension IndexDefinition {
   fileprivate var featureLevel: UInt32 {
+    if options.hasExtendedKeys { return FeatureLevel.extendedKeys }
     if !computedValues.isEmpty { return FeatureLevel.computedValues }
     if options.hasTypedKeys || options.hasOwnConflicts || !options.parameters.isEmpty { return FeatureLevel.textSearch }
     if options.deferral != nil { return FeatureLevel.keyOptions }

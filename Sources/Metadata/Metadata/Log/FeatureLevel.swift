@@ -7,7 +7,7 @@ package enum FeatureLevel {
   /// The levels that releases have had, ascending. Levels 1 and 2 came before the first release.
   package static let released: [UInt32] = [1, 2, 3, 7, 17, 29]
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 29
+  package static let newest: UInt32 = 30
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -123,6 +123,11 @@ package enum FeatureLevel {
   package static let mysqlPrograms: UInt32 = 29
   /// Shards of MySQL servers (`MySQLReplication`), and a default class for new tables.
   package static let mysqlShards: UInt32 = 29
+
+  // MARK: Unreleased
+
+  /// Key tables for indexes of ranges, and for partial GIN and GiST indexes.
+  package static let extendedKeys: UInt32 = 30
 }
 
 extension Image {

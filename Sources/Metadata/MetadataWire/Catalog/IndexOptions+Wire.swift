@@ -29,7 +29,7 @@ extension IndexOptions {
       $0.includedColumns = includedColumns.map(UInt32.init)
       if let condition { $0.condition = condition.wire }
       $0.deferral = Deferral.wire(deferral)
-      $0.typedKeys = hasTypedKeys
+      ($0.typedKeys, $0.extendedKeys) = (hasTypedKeys, hasExtendedKeys)
       ($0.nullsAreEqual, $0.exclusion, $0.parameters) = (nullsAreEqual, exclusion, parameters)
     }
   }
@@ -40,7 +40,7 @@ extension IndexOptions {
       method: nonEmpty(wire.method) ?? IndexOptions().method, includedColumns: wire.includedColumns.map(Int.init),
       condition: wire.hasCondition ? IndexExpression(wire: wire.condition) : nil,
       deferral: Deferral(rawValue: wire.deferral.rawValue))
-    hasTypedKeys = wire.typedKeys
+    (hasTypedKeys, hasExtendedKeys) = (wire.typedKeys, wire.extendedKeys)
     (nullsAreEqual, exclusion, parameters) = (wire.nullsAreEqual, wire.exclusion, wire.parameters)
   }
 }

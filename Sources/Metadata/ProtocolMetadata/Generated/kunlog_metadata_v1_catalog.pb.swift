@@ -969,6 +969,9 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
   /// WITH (…), each as `name=value`. They are only shown.
   package var parameters: [String] = []
 
+  /// It has key tables for its ranges, and also if it is partial. Since feature level 30.
+  package var extendedKeys: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2456,7 +2459,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexOptions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}typed_keys\0\u{3}nulls_are_equal\0\u{1}exclusion\0\u{1}parameters\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}typed_keys\0\u{3}nulls_are_equal\0\u{1}exclusion\0\u{1}parameters\0\u{3}extended_keys\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2472,6 +2475,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
       case 6: try { try decoder.decodeSingularBoolField(value: &self.nullsAreEqual) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.exclusion) }()
       case 8: try { try decoder.decodeRepeatedStringField(value: &self.parameters) }()
+      case 9: try { try decoder.decodeSingularBoolField(value: &self.extendedKeys) }()
       default: break
       }
     }
@@ -2506,6 +2510,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if !self.parameters.isEmpty {
       try visitor.visitRepeatedStringField(value: self.parameters, fieldNumber: 8)
     }
+    if self.extendedKeys != false {
+      try visitor.visitSingularBoolField(value: self.extendedKeys, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2518,6 +2525,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if lhs.nullsAreEqual != rhs.nullsAreEqual {return false}
     if lhs.exclusion != rhs.exclusion {return false}
     if lhs.parameters != rhs.parameters {return false}
+    if lhs.extendedKeys != rhs.extendedKeys {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -8,8 +8,8 @@ struct AccessPath {
 
   /// The keys of the rows, which are collected first.
   indirect enum RowKeys {
-    /// From a GIN index, for this condition.
-    case keyTable(TypedExpression)
+    /// From key tables, for this condition. The searches need values of these other relations.
+    case keyTable(TypedExpression, [KeyTableSearch], needs: Set<Int>)
     /// A path for each branch of an OR.
     case union([AccessPath])
   }
@@ -52,6 +52,15 @@ struct AccessPath {
   /// Whether its rows need no sort.
   var hasWholeOrder: Bool { order != nil && order?.groupRows == nil }
   var semiJoin: SemiJoin? { conditions.lazy.compactMap(\.semiJoin).first }
+  var searchesKeyTable: Bool { if case .keyTable? = rowKeys { true } else { false } }
+  /// The other relations by whose values it searches key tables.
+  var neededRelations: Set<Int> {
+    switch rowKeys {
+    case .keyTable(_, _, let needs)?: needs
+    case .union(let branches)?: Set(branches.flatMap(\.neededRelations))
+    case nil: []
+    }
+  }
   /// Whether it does all its work before it returns a row.
   var isBlocking: Bool { rowKeys != nil || semiJoin != nil }
 

@@ -29,6 +29,8 @@ final class IndexedTable {
   let relation: Int
   let estimates: TableEstimates
   let indexes: [Index]
+  /// The key tables of GIN and GiST indexes. Of `index`, only the conjuncts matter.
+  let keyTables: [(part: TableIndexes.Keys, index: Index)]
   /// How a scan of the whole table is named.
   let rowKey: IndexName
   /// The columns that identify a row, in the table's order; nil if its partitions differ in them.
@@ -88,6 +90,10 @@ final class IndexedTable {
       index?.isSearched = hints?.searched.contains(definition.id) ?? true
       index?.givesOrder = hints?.ordering.contains(definition.id) ?? true
       return index
+    }
+    keyTables = rangeTable[id].indexes.keys.compactMap { part in
+      let conjuncts = part.condition.map { typed($0, isKey: false)?.conjuncts } ?? []
+      return conjuncts.map { (part, Index(name: .rowKey, keys: [], conjuncts: $0)) }
     }
     // A partition may have indexes of its own.
     isPlannable =

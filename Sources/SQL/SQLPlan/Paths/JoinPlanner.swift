@@ -48,7 +48,7 @@ final class JoinPlanner {
   private func findStarts() -> [AccessPath] {
     (isOrdered ? [tables[0]] : tables).flatMap { table -> [AccessPath] in
       var all = table.paths(before: own, order: goal.order).filter { !$0.isScan || goal.wantedRows != nil }
-      all += table.collectingPaths(before: own) { writer.hasKeyTable(for: $0, of: table.table.relation) }
+      all += table.collectingPaths(before: own)
       all = all.filter {
         ($0.tests.isEmpty || writer.offersChoices) && ($0.semiJoin == nil || mayProbe || isMembership($0))
       }
@@ -117,6 +117,14 @@ final class JoinPlanner {
     (isOrdered ? [tables[0]] : tables).compactMap { plan(from: AccessPath($0.table)) }
   }
 
+  /// See `PathPlanner.joinByKeyTable`.
+  func joinByKeyTable() -> Search? {
+    let plans = (starts.filter { $0.semiJoin == nil }.compactMap(plan) + scans).sorted { $0.cost < $1.cost }
+    let count = plans.firstIndex(where: \.tests.isEmpty).map { $0 + 1 } ?? plans.count
+    let joined = plans.prefix(count).filter { $0.paths.contains { !$0.neededRelations.isEmpty } }
+    return joined.isEmpty ? nil : Search(join: join, plans: joined)
+  }
+
   /// The first plan whose tests pass is taken. Nothing would stop an index that only gives the order from reading all rows.
   private func withoutProbes(_ plans: [Search.Plan]) -> Search? {
     let ranged = plans.filter { !$0.paths[0].isScan }.sorted { $0.cost < $1.cost }
@@ -182,7 +190,8 @@ final class JoinPlanner {
   private func lookup(of table: TablePaths, before unknown: Set<Int>) -> (path: AccessPath, share: Double)? {
     let (id, later) = (table.table.relation, table.partners.intersection(unknown))
     if let known = lookups[id]?[later] { return known }
-    let found = Self.lookup(among: table.paths(before: later), after: own).map { ($0, keptShare($0)) }
+    let path = table.joinedKeyPath(before: later) ?? Self.lookup(among: table.paths(before: later), after: own)
+    let found = path.map { ($0, keptShare($0)) }
     lookups[id, default: [:]][later] = .some(found)
     return found
   }
@@ -241,6 +250,11 @@ final class JoinPlanner {
     var (loops, known) = ([Search.Loop](), Set<Int>())
     conjuncts.removeAll { $0.isVolatile(writer.rangeTable) }
     for path in paths {
+      // A probe cannot follow a key table.
+      guard path.rowKeys == nil else {
+        loops[loops.count - 1].rowCost += path.rows * path.rowCost
+        break
+      }
       known.insert(path.relation)
       let ready = conjuncts.filter { $0.freeRelations(writer.rangeTable).isSubset(of: known) }
       conjuncts.removeAll(where: ready.contains)

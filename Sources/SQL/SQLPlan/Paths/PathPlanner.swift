@@ -8,7 +8,7 @@ package final class PathPlanner {
 
   let forcedPath: Int
   private let planner: Planner
-  private let choosesPaths: Bool
+  let choosesPaths: Bool
   private var tables: [Int: (id: ObjectID, table: IndexedTable)] = [:]
 
   init(_ planner: Planner, rules: Set<Rule>) {

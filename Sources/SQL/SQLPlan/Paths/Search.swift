@@ -101,6 +101,8 @@ extension TypedExpression {
 
 /// A FROM that is an inner join, followed by left joins with single entries.
 struct FlatJoin {
+  /// Entries that all plans read first, like the rows of an outer query.
+  private var leading: [Int] = []
   private(set) var inner: [Int] = []
   private(set) var padded: [(relation: Int, condition: TypedExpression?)] = []
   /// Those of WHERE, those of the inner joins, and the equalities that follow from them.
@@ -132,9 +134,15 @@ struct FlatJoin {
     return true
   }
 
-  /// The join with its inner tables in this order, without `conjuncts`.
+  /// Takes these entries out of `inner`.
+  mutating func readFirst(_ ids: Set<Int>) {
+    leading += inner.filter(ids.contains)
+    inner.removeAll(where: ids.contains)
+  }
+
+  /// The join with these inner tables before the others, without `conjuncts`.
   func node(_ order: [Int]) -> FromNode {
-    let joined = FromNode(joining: order, left: [:])
+    let joined = FromNode(joining: leading + order + inner.filter { !order.contains($0) }, left: [:])
     return padded.reduce(joined) { .join(.left, $0, .relation($1.relation), condition: $1.condition) }
   }
 }

@@ -3,7 +3,7 @@ import SQLTypes
 /// The access paths of one table under a query's conditions.
 struct TablePaths {
   /// Shares of the rows where statistics say nothing: for a value of another table, for a given value, and between two bounds.
-  private static let (joinedShare, givenShare, narrowShare) = (0.005, 0.02, 0.01)
+  static let (joinedShare, givenShare, narrowShare) = (0.005, 0.02, 0.01)
   /// The share of the rows on one side of a bound.
   static let boundShare = 1.0 / 3
   /// For a list whose length the plan does not know.
@@ -14,6 +14,8 @@ struct TablePaths {
   let conditions: [KeyCondition]
   /// The other relations that those name.
   let partners: Set<Int>
+  /// The paths by GIN and GiST indexes, whichever other relations they need.
+  let keyTablePaths: [AccessPath]
   let analysis: ConditionAnalysis
   /// The columns that the query reads; nil: whole rows.
   private let usedColumns: Set<Int>?
@@ -26,7 +28,9 @@ struct TablePaths {
     let analysis = ConditionAnalysis(relation: table.relation, rangeTable: rangeTable)
     let conditions = analysis.conditions(of: conjuncts)
     (self.table, self.conjuncts, self.usedColumns) = (table, conjuncts, usedColumns)
-    (self.analysis, self.conditions, partners) = (analysis, conditions, Set(conditions.flatMap(\.needs)))
+    (self.analysis, self.conditions) = (analysis, conditions)
+    keyTablePaths = Self.keyTablePaths(table, conjuncts, conditions, analysis)
+    partners = Set(conditions.flatMap(\.needs) + keyTablePaths.flatMap(\.neededRelations))
     candidates = table.indexes.filter { $0.isSearched || $0.givesOrder }.compactMap { index in
       index.tests(toCover: conjuncts, conditions, analysis).map { tests in
         (
@@ -174,32 +178,18 @@ struct TablePaths {
 
   // MARK: Collected keys
 
-  /// The paths by a GIN index, and by a union of ranges.
-  ///
-  /// - Parameter hasKeyTable: whether a GIN index of the table serves a condition.
-  func collectingPaths(before unknown: Set<Int>, hasKeyTable: (TypedExpression) -> Bool) -> [AccessPath] {
+  /// The paths by key tables, and by a union of ranges.
+  func collectingPaths(before unknown: Set<Int>) -> [AccessPath] {
     guard table.rowColumns != nil else { return [] }
-    return conjuncts.enumerated().compactMap { place, conjunct in
+    return conjuncts.enumerated().flatMap { place, conjunct -> [AccessPath] in
+      guard case .or = conjunct, !indexedConditions.contains(where: { $0.source == place }),
+        let branches = union(conjunct, before: unknown)
+      else { return keyTablePaths.filter { $0.sources == [place] && $0.neededRelations.isDisjoint(with: unknown) } }
       var path = AccessPath(table)
       (path.sources, path.rowCost) = ([place], AccessPath.lookupCost + AccessPath.sortCost)
-      if case .or = conjunct {
-        guard !indexedConditions.contains(where: { $0.source == place }),
-          let branches = union(conjunct, before: unknown, hasKeyTable)
-        else { return nil }
-        (path.rowKeys, path.tests) = (.union(branches), branches.flatMap(\.tests).withoutRepeats)
-        path.rows = branches.map(\.rows).reduce(0, +)
-      } else {
-        guard hasKeyTable(conjunct) else { return nil }
-        (path.rowKeys, path.rows) = (.keyTable(conjunct), max(2, path.rows * Self.joinedShare))
-      }
-      return path
-    }
-  }
-
-  func collectingPaths(before unknown: Set<Int>) -> [AccessPath] {
-    collectingPaths(before: unknown) {
-      SQLWriter(rangeTable: rangeTable, place: .storage, tables: [table.relation: .slot(0)])
-        .hasKeyTable(for: $0, of: table.relation)
+      (path.rowKeys, path.tests) = (.union(branches), branches.flatMap(\.tests).withoutRepeats)
+      path.rows = branches.map(\.rows).reduce(0, +)
+      return [path]
     }
   }
 
@@ -208,9 +198,7 @@ struct TablePaths {
       && condition.freeRelations(analysis.rangeTable) == [table.relation]
   }
 
-  private func union(_ condition: TypedExpression, before unknown: Set<Int>, _ hasKeyTable: (TypedExpression) -> Bool)
-    -> [AccessPath]?
-  {
+  private func union(_ condition: TypedExpression, before unknown: Set<Int>) -> [AccessPath]? {
     let (branches, rangeTable) = (condition.disjuncts, analysis.rangeTable)
     guard branches.count <= ConditionAnalysis.maximumBranches, !condition.isVolatile(rangeTable),
       condition.freeRelations(rangeTable).subtracting([table.relation]).isDisjoint(with: unknown)
@@ -220,7 +208,7 @@ struct TablePaths {
     var found: [AccessPath] = []
     for branch in branches.map(\.conjuncts) {
       let own = TablePaths(table, where: branch + others, reading: [], rangeTable)
-      let all = own.paths(before: unknown) + own.collectingPaths(before: unknown, hasKeyTable: hasKeyTable)
+      let all = own.paths(before: unknown) + own.collectingPaths(before: unknown)
       guard let best = all.filter({ $0.sources.contains { $0 < branch.count } }).min(by: { $0.rows < $1.rows })
       else { return nil }
       found.append(best)

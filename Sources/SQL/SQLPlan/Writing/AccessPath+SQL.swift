@@ -13,7 +13,10 @@ extension AccessPath {
   /// A query for the keys of its rows, as `p1`, `p2` ….
   func keys(_ writer: inout SQLWriter) throws(SQLError) -> SQLText {
     switch rowKeys {
-    case .keyTable(let condition)?: return try writer.keyRows(condition)?.rows ?? ""
+    case .keyTable(_, let searches, _)?:
+      var texts: [SQLText] = []
+      for search in searches { texts.append(try search.sql(table, &writer)) }
+      return texts.count == 1 ? texts[0] : texts.map { "SELECT * FROM (\($0))" }.joined(separator: " UNION ALL ")
     case .union(let branches)?:
       var texts: [SQLText] = []
       for branch in branches { texts.append("SELECT * FROM (\(try branch.keys(&writer)))") }

@@ -6,19 +6,19 @@ extension SQLWriter {
   /// How the SELECT finds its rows; nil if SQLite chooses.
   mutating func plannedSearch(_ select: Select, of query: Query) -> Search? {
     let wanted = wantedRows.take()
-    // If SQLite merges it into a join, another index may be the best.
-    guard paths != nil, !isInSource || query.plainBranches == nil else { return nil }
+    guard paths != nil else { return nil }
     var goal = SearchGoal(select, query, wantedRows: wanted)
     if rangeTable.keepsScanOrder { goal.wantedOrder = select.wantedOrder(in: query) }
-    return plannedSearch(select, goal)
+    return plannedSearch(select, goal, mayBeMerged: isInSource && query.plainBranches != nil)
   }
 
-  mutating func plannedSearch(_ select: Select, _ goal: SearchGoal) -> Search? {
+  /// - Parameter mayBeMerged: SQLite may make it a part of a join, for which another index may be the best.
+  mutating func plannedSearch(_ select: Select, _ goal: SearchGoal, mayBeMerged: Bool = false) -> Search? {
     // So it may with the keys of another input.
     guard let paths, place == .storage, !select.from.isEmpty,
       narrowedRelation.map(select.from.flatMap(\.relations).contains) != true
     else { return nil }
-    return paths.search(select, goal, self)
+    return (mayBeMerged ? nil : paths.search(select, goal, self)) ?? paths.joinByKeyTable(select, self)
   }
 
   /// The tables and WHERE.
@@ -31,8 +31,9 @@ extension SQLWriter {
       return tables + between + (conditions.isEmpty ? "" : " WHERE " + lookup + conditions.joined(separator: " AND "))
     }
     let varying = search.join.conjuncts.filter { conjunct in
-      plans.contains { plan in
-        if case .keyTable(conjunct)? = plan.paths.first?.rowKeys { true } else { plan.replaced[conjunct] != nil }
+      // See `rely`. Within a choice, a subquery could have none of its own.
+      plans.contains {
+        $0.replaced[conjunct] != nil || !conjunct.hasSubquery && $0.paths.contains(where: \.searchesKeyTable)
       }
     }
     func head(_ plan: Search.Plan, _ writer: inout SQLWriter) throws(SQLError) -> SQLText {
@@ -55,16 +56,20 @@ extension SQLWriter {
   mutating func implied(by conjuncts: [TypedExpression]) throws(SQLError) -> SQLText {
     var text: SQLText = ""
     for (conditions, tests) in paths?.implied(by: conjuncts, self) ?? [] where tests.isEmpty || offersChoices {
-      guard !tests.isEmpty else {
-        text += try list(conditions).eachWithAnd
-        continue
-      }
-      text += try choice { (writer) throws(SQLError) in
-        let path: SQLText.Path = (try writer.test(tests), "", try writer.list(conditions).eachWithAnd)
-        return ("", [path])
-      }
+      text += try onlyIf(tests) { (writer) throws(SQLError) in try writer.list(conditions).eachWithAnd }
     }
     return text
+  }
+
+  /// SQL that the shard leaves out unless the parameters pass the tests.
+  mutating func onlyIf(_ tests: [TypedExpression], _ write: (inout SQLWriter) throws(SQLError) -> SQLText)
+    throws(SQLError) -> SQLText
+  {
+    guard !tests.isEmpty else { return try write(&self) }
+    return try choice { (writer) throws(SQLError) in
+      let path: SQLText.Path = (try writer.test(tests), "", try write(&writer))
+      return ("", [path])
+    }
   }
 
   /// Choices do not nest, and their queries run by themselves, without the statement's WITH.
@@ -85,11 +90,11 @@ extension SQLWriter {
   }
 
   /// - Parameter varying: the query's conditions that are written here.
-  /// - Returns: a lookup of collected keys, if there is any, with the AND that follows it.
+  /// - Returns: the lookups of collected keys, each with the AND that follows it.
   private mutating func text(of plan: Search.Plan, _ join: FlatJoin, varying: [TypedExpression]) throws(SQLError)
     -> (tables: SQLText, lookup: SQLText, conditions: [SQLText])
   {
-    guard let start = plan.paths.first else {
+    guard !plan.paths.isEmpty else {
       return (try from(join.node(join.inner), isNested: false), "", varying.isEmpty ? [] : [try filter(all: varying)])
     }
     let outer = (indexNames, replacements)
@@ -99,12 +104,8 @@ extension SQLWriter {
     indexNames = outer.0
     var conditions = try list(plan.paths.flatMap(\.implied).filter { !join.conjuncts.contains($0) })
     var lookup: SQLText = ""
-    if start.rowKeys != nil {
-      let keys = try start.keys(&self)
-      let condition = rowKey(start.relation, start.table.rowColumns ?? [], among: keys)
-      lookup = "\(trusted: OptionalSQL.start)\(condition) AND \(trusted: OptionalSQL.end)"
-      if case .keyTable(let served)? = start.rowKeys { try skipIfExact(served) }
-    }
+    for path in plan.paths where path.rowKeys != nil { lookup += try self.lookup(path) }
+    for path in plan.paths { try rely(on: path, among: join.conjuncts) }
     conditions += try list(conjuncts: varying.map { plan.replaced[$0] ?? $0 })
     return (tables, lookup, conditions)
   }

@@ -222,8 +222,10 @@ extension SQLWriter {
       var text = try from(
         left, isNested: false, isPadded: isPadded || kind == .right || kind == .full, isOrdered: isOrdered)
       let outerNames = indexNames
+      var keyPath: AccessPath?
       if kind == .left, case .relation(let id) = right, let condition {
-        indexNames[id] = paths?.lookup(of: id, on: condition, self)
+        keyPath = paths?.joinedKeyPath(of: id, on: condition, self)
+        indexNames[id] = keyPath?.index ?? paths?.lookup(of: id, on: condition, self)
       }
       text += " \(keyword) \(try from(right, isNested: true))"
       indexNames = outerNames
@@ -239,7 +241,7 @@ extension SQLWriter {
         // In the join condition, the inner table's rows are not yet filled with nulls.
         let inner: Int? = if kind == .left, case .relation(let id) = right { id } else { nil }
         if let inner { replace(lookups[inner], inner, isKnown: true) }
-        text += " ON \(try filter(condition))"
+        text += " ON \(try filter(all: [condition], by: keyPath))"
         if let inner { replace(lookups[inner], inner, isKnown: false) }
       }
       return isNested ? "(\(text))" : text

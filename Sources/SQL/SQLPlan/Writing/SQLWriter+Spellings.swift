@@ -2,6 +2,11 @@ import SQLTypes
 
 /// `=` for composite values and numeric ranges also as a range of their bytes, which an index can serve.
 extension SQLWriter {
+  /// Whether it is the same for all rows.
+  static func isFixed(_ value: TypedExpression) -> Bool {
+    value.relations.isEmpty && !value.isVolatile && !value.hasSubquery
+  }
+
   /// The call with the range before it; nil if it is another call, or if the table has no such index.
   mutating func equalityWithRange(_ call: TypedExpression.Call) throws(SQLError) -> SQLText? {
     guard place == .storage, !inlinesConstants, call.signature.kind == .infixOperator, call.signature.name == "=",

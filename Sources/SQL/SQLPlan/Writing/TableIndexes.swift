@@ -4,7 +4,7 @@ import TabletSQL
 
 /// The indexes of a table for which SQLite must find conditions in a certain form.
 struct TableIndexes {
-  /// A column or an expression of a GIN index.
+  /// A column or an expression of a GIN or GiST index.
   struct Keys {
     var kind: KeyTable.Kind
     /// The number of the index's part, from 1.
@@ -13,13 +13,11 @@ struct TableIndexes {
     var value: String
     /// The index of each partition, or of the table itself, by table.
     var indexes: [ObjectID: ObjectID]
+    /// That of a partial index.
+    var condition: IndexExpression?
   }
 
   var keys: [Keys] = []
-  /// If there are such keys: the columns that identify a row.
-  var rowColumns: [String] = []
-  /// Column indexes of unique indexes.
-  var uniqueColumns: [Set<Int>] = []
   /// Keys of B-trees that are expressions, as SQLite has them.
   var expressions: [String] = []
   /// Conditions of partial indexes, as SQLite has them.
@@ -43,15 +41,11 @@ struct TableIndexes {
     for index in indexes where !index.options.isOrdered {
       let tables = KeyTable.tables(of: index, in: table)
       guard !tables.isEmpty, let counterparts = Self.counterparts(of: index, table, image) else { continue }
-      keys += tables.map { Keys(kind: $0.kind, part: $0.part, value: $0.value, indexes: counterparts) }
+      keys += tables.map {
+        Keys(kind: $0.kind, part: $0.part, value: $0.value, indexes: counterparts, condition: index.options.condition)
+      }
     }
-    guard !keys.isEmpty else { return }
-    guard let columns = Self.rowColumns(of: table, image) else {
-      keys = []
-      return
-    }
-    rowColumns = columns
-    uniqueColumns = indexes.filter { $0.isAlwaysUnique && $0.servesAllRows }.map { Set($0.parts.map { $0.column - 1 }) }
+    if !keys.isEmpty, Self.rowColumns(of: table, image) == nil { keys = [] }
   }
 
   /// See `TabletSchema.keyColumns`; nil if a partition has a primary key of its own.

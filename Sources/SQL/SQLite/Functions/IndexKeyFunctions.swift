@@ -20,6 +20,9 @@ enum IndexKeyFunctions {
     },
     ScalarFunction("pg_index_trigrams", 1) { a, _ in .text(KeySearch.json(Trigrams(a.text(0)).texts)) },
     ScalarFunction("pg_index_words", 1) { a, _ in .text(KeySearch.json(WordSearch.keys(a.text(0)))) },
+    ScalarFunction("pg_index_range", 1) { a, _ in .text(RangeIndexKeys.keys(of: Multirange(stored: a.blob(0)).span)) },
+    // (operator with the indexed value on its left, range or element): a JSON object with the first and last key of each interval.
+    ScalarFunction("pg_search_range", 2) { a, _ in .text(RangeIndexKeys.intervals(a.text(0), a[1])) },
     // What conditions look for, each a `KeySearch`.
     ScalarFunction("pg_search_lexemes", 1) { a, context throws(SQLError) in
       .text(try context.textQuery(a.text(0))?.search.json ?? "[]")

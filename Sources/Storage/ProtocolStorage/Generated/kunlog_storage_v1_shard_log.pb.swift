@@ -959,6 +959,9 @@ package nonisolated struct Kunlog_Storage_V1_LoggedIndex: Sendable {
   /// Whether its parts have `type_oid` and `operator_class`.
   package var typedKeys: Bool = false
 
+  /// It has key tables for its ranges, and also if it is partial. Since feature level 30.
+  package var extendedKeys: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2807,7 +2810,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedCheck: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedIndex"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{1}name\0\u{1}parts\0\u{3}is_unique\0\u{1}constraint\0\u{1}condition\0\u{1}method\0\u{3}is_deferrable\0\u{3}typed_keys\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{1}name\0\u{1}parts\0\u{3}is_unique\0\u{1}constraint\0\u{1}condition\0\u{1}method\0\u{3}is_deferrable\0\u{3}typed_keys\0\u{3}extended_keys\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2824,6 +2827,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
       case 7: try { try decoder.decodeSingularStringField(value: &self.method) }()
       case 8: try { try decoder.decodeSingularBoolField(value: &self.isDeferrable) }()
       case 9: try { try decoder.decodeSingularBoolField(value: &self.typedKeys) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.extendedKeys) }()
       default: break
       }
     }
@@ -2857,6 +2861,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
     if self.typedKeys != false {
       try visitor.visitSingularBoolField(value: self.typedKeys, fieldNumber: 9)
     }
+    if self.extendedKeys != false {
+      try visitor.visitSingularBoolField(value: self.extendedKeys, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2870,6 +2877,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
     if lhs.method != rhs.method {return false}
     if lhs.isDeferrable != rhs.isDeferrable {return false}
     if lhs.typedKeys != rhs.typedKeys {return false}
+    if lhs.extendedKeys != rhs.extendedKeys {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -156,15 +156,18 @@ enum TabletChangeCoding {
           $0.expression = part.expression?.storageExpression ?? ""
           guard index.options.hasTypedKeys else { return }
           $0.typeOid = part.expression?.type.stored.oid ?? 0
-          // Tablets know a `tsvector` only as text.
+          // Tablets know a `tsvector` only as text, and a range only as bytes.
           let type = part.expression?.type ?? table.columns[part.column - 1].type
           $0.operatorClass =
             type.withoutDomain == .tsvector ? IndexDefinition.Part.lexemeClass : part.operatorClass ?? ""
+          if index.options.hasExtendedKeys, type.isRangeOrMultirange {
+            $0.operatorClass = IndexDefinition.Part.rangeClass
+          }
         }
       }
       $0.isUnique = index.isUnique
       $0.isDeferrable = index.options.deferral != nil && index.isUnique
-      $0.typedKeys = index.options.hasTypedKeys
+      ($0.typedKeys, $0.extendedKeys) = (index.options.hasTypedKeys, index.options.hasExtendedKeys)
       $0.constraint =
         switch index.constraint {
         case nil: 0
@@ -192,7 +195,7 @@ enum TabletChangeCoding {
     var options = IndexOptions(
       method: message.method.isEmpty ? IndexOptions().method : message.method,
       condition: expression(message.condition), deferral: message.isDeferrable ? .initiallyImmediate : nil)
-    options.hasTypedKeys = message.typedKeys
+    (options.hasTypedKeys, options.hasExtendedKeys) = (message.typedKeys, message.extendedKeys)
     return IndexDefinition(
       id: ObjectID(rawValue: message.indexID), schemaID: ObjectID(rawValue: 0), name: message.name, tableID: table.id,
       parts: message.parts.map {

@@ -11,9 +11,13 @@ import Testing
     let order = "Indexes sort texts by code point. Searches with = can use the index."
     let cases: [(String, [String?])] = [
       ("t using gin (a)", []), ("t (plain)", []), ("t (word text_pattern_ops)", []), (#"t (word collate "C")"#, []),
-      ("t using gin (a) where plain = ''", ["The index is partial."]),
+      ("t using gin (a) where plain = ''", []),
       ("pairs using gin (a)", []),
-      ("t using gist (r)", ["Queries use only GIN indexes on jsonb or arrays, and indexes for text search."]),
+      ("t using gist (r)", []),
+      (
+        "t using spgist (plain)",
+        ["Queries use only GIN indexes on jsonb or arrays, and indexes of ranges or for text search."]
+      ),
       ("t (word)", [order]), (#"t (plain collate "sv-x-icu")"#, [order]),
     ]
     for (index, details) in cases {
