@@ -55,7 +55,8 @@ final class EarlierRows: @unchecked Sendable {
     let isConflictSearch = parameterCount != .max && parts.identifiesRows(rangeTable)
     if read.count > targets.count { readsChangedTables = true }
     if read.count > targets.count, !shardsHideWrites || !targets.isEmpty || isConflictSearch {
-      query = replacingSubqueries(query, &rangeTable)
+      let partRows = query.commonTables.filter { QueryParts(of: $0.query, rangeTable).tables.isEmpty }
+      query = replacingSubqueries(query, partRows, &rangeTable)
       replaceTables(of: query, &rangeTable, rules: rules)
     }
     givenNames.formUnion(Self.givenNames(query, rangeTable))
@@ -69,12 +70,18 @@ final class EarlierRows: @unchecked Sendable {
     shardsHideWrites && target.map(changed.contains) != true && plan.relations.contains { changed.contains($0.tableID) }
   }
 
-  private func replacingSubqueries(_ query: Query, _ rangeTable: inout RangeTable) -> Query {
+  /// - Parameter partRows: the entries of the statement's WITH that read no table. A subquery can take them along.
+  private func replacingSubqueries(_ query: Query, _ partRows: [CommonTableQuery], _ rangeTable: inout RangeTable)
+    -> Query
+  {
     let parts = QueryParts(of: query, rangeTable)
     guard parts.tables.contains(where: { isChanged($0, rangeTable) }) else { return query }
-    if !parts.identifiesRows(rangeTable), canRunAlone(query, rangeTable) {
-      let columns = query.withColumn.columns.enumerated().map { RangeTable.Column(name: "c\($0 + 1)", type: $1.type) }
-      let relation = add(query.withColumn, columns, rangeTable)
+    var alone = query.withColumn
+    alone.commonTables = partRows.filter { !query.commonTables.contains($0) } + query.commonTables
+    alone = alone.withoutUnusedTables(rangeTable)
+    if !parts.identifiesRows(rangeTable), canRunAlone(alone, rangeTable) {
+      let columns = alone.columns.enumerated().map { RangeTable.Column(name: "c\($0 + 1)", type: $1.type) }
+      let relation = add(alone, columns, rangeTable)
       let id = rangeTable.add(RangeTable.Entry(name: relation.name, columns: columns, source: .virtual(relation)))
       let targets = query.columns.enumerated().map { TypedExpression.column(relation: id, index: $0, $1.type) }
       var rows = Query(Select(targets: targets, from: [.relation(id)]))
@@ -83,11 +90,11 @@ final class EarlierRows: @unchecked Sendable {
     }
     for id in query.ownRelations {
       guard case .subquery(let inner) = rangeTable[id].source else { continue }
-      let replaced = replacingSubqueries(inner, &rangeTable)
+      let replaced = replacingSubqueries(inner, partRows, &rangeTable)
       rangeTable.replace(id, .subquery(replaced))
     }
-    return query.mapParts { replacingSubqueries($0, &rangeTable) }
-      .mapExpressions { $0.mapQueries { replacingSubqueries($0, &rangeTable) } }
+    return query.mapParts { replacingSubqueries($0, partRows, &rangeTable) }
+      .mapExpressions { $0.mapQueries { replacingSubqueries($0, partRows, &rangeTable) } }
   }
 
   /// The table that an UPDATE or DELETE searches stays: see `RowwisePlan.tracksRows`.

@@ -85,7 +85,7 @@ final class IndexedTable {
       found.conjuncts = typed(condition, isKey: false)?.conjuncts ?? []
       return found.conjuncts.isEmpty ? nil : found
     }
-    indexes = ordered.compactMap { definition in
+    let declared: [Index] = ordered.compactMap { definition in
       var index = typed(definition)
       index?.isSearched = hints?.searched.contains(definition.id) ?? true
       index?.givesOrder = hints?.ordering.contains(definition.id) ?? true
@@ -95,10 +95,18 @@ final class IndexedTable {
       let conjuncts = part.condition.map { typed($0, isKey: false)?.conjuncts } ?? []
       return conjuncts.map { (part, Index(name: .rowKey, keys: [], conjuncts: $0)) }
     }
+    indexes = declared + (rangeTable.placeKeys[table.id] == nil ? [] : Self.rowNumbers(of: id, rangeTable))
     // A partition may have indexes of its own.
     isPlannable =
-      indexes.count == ordered.count && image.shards(of: table.id, have: \.searchesOnce)
+      declared.count == ordered.count && image.shards(of: table.id, have: \.searchesOnce)
       && leaves.allSatisfy { $0.id == table.id || image.indexes(of: $0.id).count == all.count }
+  }
+
+  /// The `ctid` of a table without a primary key has its tablet's row number, by which SQLite finds the row.
+  private static func rowNumbers(of id: Int, _ rangeTable: RangeTable) -> [Index] {
+    guard let place = rangeTable[id].columns.firstIndex(where: { $0.name == RangeTable.rowColumn }) else { return [] }
+    let key = Index.Key(value: .column(relation: id, index: place, .int8), isDescending: false)
+    return [Index(name: .rowNumber, keys: [key], uniqueCount: 1, givesOrder: false)]
   }
 
   var isIndexForced: Bool { hints?.isForced == true }

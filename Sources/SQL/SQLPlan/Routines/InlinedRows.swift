@@ -21,7 +21,8 @@ struct InlinedRows: AnalyzerPart {
     guard qualifies, mayExecute(), let select = body else { return nil }
     let before = (analyzer.dependencies.access, analyzer.subqueryLocks)
     guard let written = try? analyze(select), analyzer.subqueryLocks.count == before.1.count,
-      !written.isVolatile(analyzer.rangeTable), let query = try? fitted(written, name: alias ?? function.name)
+      !written.isVolatile(analyzer.rangeTable), !aggregatesOuterColumns(written),
+      let query = try? fitted(written, name: alias ?? function.name)
     else {
       (analyzer.dependencies.access, analyzer.subqueryLocks) = before
       return nil
@@ -87,6 +88,19 @@ struct InlinedRows: AnalyzerPart {
     return try expressions.inBody(of: call) { () throws(SQLError) in
       try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
     }
+  }
+
+  /// SQLite may take such an aggregate for one of the query that supplies the arguments.
+  private func aggregatesOuterColumns(_ body: Query) -> Bool {
+    let (outer, rangeTable) = (Set(call.arguments.flatMap(\.relations)), analyzer.rangeTable)
+    var (walker, isFound) = (QueryWalker(rangeTable: rangeTable), false)
+    walker.onExpression = { value in
+      for aggregate in value.aggregates {
+        if !QueryWalker.outerRelations(of: .aggregate(aggregate), rangeTable).isDisjoint(with: outer) { isFound = true }
+      }
+    }
+    if !outer.isEmpty { walker.walk(body) }
+    return isFound
   }
 
   /// The query with the names, types and collations of the function's result; nil if its columns are not those.
