@@ -275,7 +275,7 @@ final class TableAlteration {
     let run = SchemaChangeRun(session, id, text: text, scope)
     defer { run.end() }
     let isAlone = !session.catalogWriter.definesInBlock
-    var recorded = commands
+    var recorded = commands + keptStatistics()
     do {
       if let conversionCheck, let name = conversionCheck.name {
         try await run.begin(

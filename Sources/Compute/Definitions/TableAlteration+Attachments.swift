@@ -29,6 +29,23 @@ extension TableAlteration {
     }
   }
 
+  /// The commands that make statistics follow a renamed column, and forget one that is dropped or converted.
+  func keptStatistics() -> [Command] {
+    before.family(of: id).flatMap { old -> [Command] in
+      guard let new = after.tables[old.id], var statistics = before.statistics(of: old.id) else { return [] }
+      statistics.columns = statistics.columns.compactMap { measured in
+        guard let number = old.columnNumber(measured.name),
+          let column = new.column(ofAttribute: old.attributeNumber(ofColumn: number)).map({ new.columns[$0 - 1] }),
+          column.type == old.columns[number - 1].type, !isRewritten || retypedColumns[measured.name] == nil
+        else { return nil }
+        var kept = measured
+        kept.name = column.name
+        return kept
+      }
+      return after.properties(of: old.id).setting(.statistics(statistics))
+    }
+  }
+
   /// Rewrites the conditions that name a renamed column, or in which a new name would hide another column.
   func keepConditions() throws(SQLError) {
     let changed = Set(before.family(of: id).filter { $0.columns != after.tables[$0.id]?.columns }.map(\.id))

@@ -59,10 +59,14 @@ struct AnalyzeCommand {
     else { return nil }
     let name = "\(schema.name.quoted(with: "\"")).\(table.name.quoted(with: "\""))"
     let columns = table.columns.prefix(Self.maximumColumns)
-    let list = columns.map { column in
+    // A value that may be cut short is followed by its length.
+    let isLong = columns.map { $0.type.sqliteColumnType == "TEXT" || $0.type.oid == SQLType.bytea.oid }
+    let list = zip(columns, isLong).map { column, isLong in
       let name = column.name.quoted(with: "\"")
-      let isLong = column.type.sqliteColumnType == "TEXT" || column.type.oid == SQLType.bytea.oid
-      return isLong ? "pg_catalog.left(\(name)::pg_catalog.text, \(Self.maximumCharacters))" : name
+      let whole = column.type.oid == SQLType.bytea.oid ? "\(name)::pg_catalog.bytea" : "\(name)::pg_catalog.text"
+      return isLong
+        ? "pg_catalog.left(\(name)::pg_catalog.text, \(Self.maximumCharacters)), pg_catalog.octet_length(\(whole))"
+        : name
     }
     var (rowCount, samples) = (0, columns.map { _ in ColumnSample() })
     do {
@@ -71,7 +75,11 @@ struct AnalyzeCommand {
       try await read(
         "SELECT \(list.joined(separator: ", ")) FROM \(name) WHERE pg_catalog.random() < $1", [.real(share)]
       ) {
-        for (place, value) in $0.values.enumerated() { samples[place % columns.count].add(value) }
+        var (values, place) = ($0.values.makeIterator(), 0)
+        while let value = values.next() {
+          samples[place].add(value, lengthBytes: isLong[place] ? values.next()?.integerValue.map { Int($0) } : nil)
+          place = (place + 1) % columns.count
+        }
       }
     } catch {
       guard session.image.tables[id]?.version != table.version else { throw error }

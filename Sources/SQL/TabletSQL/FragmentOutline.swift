@@ -2,10 +2,10 @@ import Metadata
 
 /// Where a fragment's SQL reads tablets, and where the conditions for their rows stand. It knows only the SQL that Kunlog writes.
 package struct FragmentOutline {
-  /// A tablet in FROM, UPDATE or DELETE.
+  /// A tablet in FROM, UPDATE or DELETE. Other aliases than `r…` mark fallbacks that seldom run, and are left out.
   package struct Table {
     package let tablet: TabletID
-    /// Its alias, or else its own name.
+    /// Its alias, such as `r0`, or else its own name.
     package let name: String
     /// Whether it is the right side of a LEFT JOIN.
     package let isOuter: Bool
@@ -63,9 +63,9 @@ package struct FragmentOutline {
         if words[place] == "RIGHT" || words[place] == "FULL" { level.isPadded = true }
       case (let word, _) where Self.boundaries.contains(word): end(&level, at: token.lowerBound)
       case (let name, _):
-        let hasAlias = word(place + 1) == "AS" && word(place + 2).utf8.first == UInt8(ascii: "r")
-        guard hasAlias || word(place - 1) == "UPDATE" || word(place - 1) == "FROM", word(place + 1) != ".",
-          name.utf8.starts(with: "\"t".utf8), let id = UInt64(name.dropFirst(2).dropLast())
+        let hasAlias = word(place + 1) == "AS"
+        guard hasAlias ? word(place + 2).first == "r" : word(place - 1) == "UPDATE" || word(place - 1) == "FROM",
+          word(place + 1) != ".", name.utf8.starts(with: "\"t".utf8), let id = UInt64(name.dropFirst(2).dropLast())
         else { continue }
         if level.isOuter { level.outerTables.append(tables.count) } else { level.innerTables.append(tables.count) }
         tables.append(

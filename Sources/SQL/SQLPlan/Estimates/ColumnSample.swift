@@ -9,11 +9,12 @@ package struct ColumnSample {
 
   package init() {}
 
-  package mutating func add(_ value: StoredValue) {
+  /// - Parameter lengthBytes: that of the whole value, if this is only its beginning.
+  package mutating func add(_ value: StoredValue, lengthBytes: Int? = nil) {
     switch value {
     case .null: return nullCount += 1
     case .integer, .real: sizeBytes += 8
-    case .text(let text): sizeBytes += text.utf8.count + 1
+    case .text(let text): sizeBytes += (lengthBytes ?? text.utf8.count) + 1
     case .blob(let bytes): sizeBytes += bytes.count
     }
     valueCount += 1

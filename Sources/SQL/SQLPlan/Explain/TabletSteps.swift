@@ -105,10 +105,12 @@ package struct TabletSteps: Sendable {
     }
     let isBitmap = index != nil && !keyTables.isEmpty || words[0] == "MULTI-INDEX"
     if isBitmap { index = nil }
+    // A table without a primary key is stored by a hidden one.
+    let plain = index == nil && line.text.contains("(rowid") ? "Tid Scan" : "Seq Scan"
     let type =
       isBitmap
       ? "Bitmap Heap Scan"
-      : index == nil ? "Seq Scan" : words.contains { $0 == "COVERING" } ? "Index Only Scan" : "Index Scan"
+      : index == nil ? plain : words.contains { $0 == "COVERING" } ? "Index Only Scan" : "Index Scan"
     var node = Explanation.Node(
       title: "\(type)\(index.map { " using \($0)" } ?? "") on \(name)", type: type,
       properties: [("Relation Name", .text(name))] + (index.map { [("Index Name", .text($0))] } ?? []))

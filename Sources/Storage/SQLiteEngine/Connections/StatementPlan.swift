@@ -21,9 +21,9 @@ struct StatementPlan {
 
     /// The index that it reads, from `i123`, or from `k123_1` for the keys of a GIN index.
     fileprivate var index: ObjectID? {
-      let words = text.split(separator: " ")
       if let source, source.first == "k" { return TabletSchema.indexID("i" + source.dropFirst().prefix { $0 != "_" }) }
-      return words.drop { $0 != "INDEX" }.dropFirst().first.flatMap { TabletSchema.indexID($0) }
+      guard tablet != nil else { return nil }
+      return text.split(separator: " ").drop { $0 != "INDEX" }.dropFirst().first.flatMap { TabletSchema.indexID($0) }
     }
   }
 
