@@ -103,7 +103,7 @@ package struct TabletSteps: Sendable {
     } else if words.contains(where: { $0 == "PRIMARY" }) {
       index = own.map(\.keyName) ?? relation?.keyName
     }
-    let isBitmap = index != nil && !keyTables.isEmpty || words[0] == "MULTI-INDEX"
+    let isBitmap = words[0] == "SEARCH" && !keyTables.isEmpty || words[0] == "MULTI-INDEX"
     if isBitmap { index = nil }
     // A table without a primary key is stored by a hidden one.
     let plain = index == nil && line.text.contains("(rowid") ? "Tid Scan" : "Seq Scan"

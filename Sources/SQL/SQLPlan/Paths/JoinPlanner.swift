@@ -190,7 +190,9 @@ final class JoinPlanner {
   private func lookup(of table: TablePaths, before unknown: Set<Int>) -> (path: AccessPath, share: Double)? {
     let (id, later) = (table.table.relation, table.partners.intersection(unknown))
     if let known = lookups[id]?[later] { return known }
-    let path = table.joinedKeyPath(before: later) ?? Self.lookup(among: table.paths(before: later), after: own)
+    let path =
+      table.joinedKeyPath(before: later, mayTest: writer.offersChoices)
+      ?? Self.lookup(among: table.paths(before: later), after: own)
     let found = path.map { ($0, keptShare($0)) }
     lookups[id, default: [:]][later] = .some(found)
     return found

@@ -30,11 +30,14 @@ extension TablePaths {
   }
 
   /// The path by which values of earlier relations search a key table; nil if a B-tree seems to find fewer rows.
-  func joinedKeyPath(before unknown: Set<Int>) -> AccessPath? {
-    keyTablePaths.first { path in
-      path.tests.isEmpty && !path.neededRelations.isEmpty && path.neededRelations.isDisjoint(with: unknown)
-        && !paths(before: unknown).contains { $0.tests.isEmpty && $0.semiJoin == nil && $0.rows <= path.rows }
-    }
+  ///
+  /// - Parameter mayTest: whether a path with tests may be taken where the table would otherwise be scanned.
+  func joinedKeyPath(before unknown: Set<Int>, mayTest: Bool) -> AccessPath? {
+    let joined = keyTablePaths.filter { !$0.neededRelations.isEmpty && $0.neededRelations.isDisjoint(with: unknown) }
+    guard let path = joined.first(where: \.tests.isEmpty) ?? joined.first else { return nil }
+    let ranges = paths(before: unknown).filter { $0.tests.isEmpty && $0.semiJoin == nil }
+    let isBest = path.tests.isEmpty ? ranges.allSatisfy { $0.rows > path.rows } : mayTest && ranges.isEmpty
+    return isBest ? path : nil
   }
 }
 
@@ -68,7 +71,7 @@ extension PathPlanner {
   /// For the right side of a left join.
   func joinedKeyPath(of id: Int, on condition: TypedExpression, _ writer: SQLWriter) -> AccessPath? {
     guard choosesPaths, !writer.rangeTable[id].indexes.keys.isEmpty else { return nil }
-    return paths(of: id, where: condition.conjuncts, writer)?.joinedKeyPath(before: [])
+    return paths(of: id, where: condition.conjuncts, writer)?.joinedKeyPath(before: [], mayTest: writer.offersChoices)
   }
 
   /// Where SQLite chooses the indexes: the paths whose lookups it gets. It may test a lookup for each row, so none has values

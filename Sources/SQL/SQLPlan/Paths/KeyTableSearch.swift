@@ -93,7 +93,10 @@ struct KeyTableAnalysis {
     // As if the indexed operand were on the left.
     let name = side == 0 ? call.signature.name : Self.mirrored[call.signature.name] ?? ""
     switch (part.kind, name) {
-    case (.elements, "@>"), (.document, "@>"), (.paths, "@>"): return search(part, .allKeys, keys(part), value)
+    case (.elements, "@>"):
+      // NULL elements have no keys, and no array contains them.
+      return search(part, .allKeys, "CASE WHEN $1 = '{}' THEN '[]' ELSE nullif(\(keys(part)), '[]') END", value)
+    case (.document, "@>"), (.paths, "@>"): return search(part, .allKeys, keys(part), value)
     case (.elements, "&&"): return search(part, .anyKey, keys(part), value)
     case (.document, "@?"), (.paths, "@?"), (.document, "@@"), (.paths, "@@"):
       guard value.type == .jsonpath else { return nil }

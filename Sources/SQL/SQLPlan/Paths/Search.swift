@@ -12,7 +12,7 @@ struct Search {
     /// The estimate for finding all rows.
     var cost: Double
 
-    var tests: [TypedExpression] { paths.first?.tests ?? [] }
+    var tests: [TypedExpression] { paths.flatMap(\.tests) }
   }
 
   /// How a plan's work is measured: see `PathChoice.Path.probe`.
