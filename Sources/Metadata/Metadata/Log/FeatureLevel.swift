@@ -99,8 +99,6 @@ package enum FeatureLevel {
   package static let scaling: UInt32 = 29
   /// Shards log each change with its statement and its table's definition; unlogged tables.
   package static let orderedChanges: UInt32 = 29
-  /// A query can ask a shard to hide its transaction's changes since a savepoint.
-  package static let hiddenWrites: UInt32 = 29
   /// Imports record their proofs, and bring roles along.
   package static let importProofs: UInt32 = 29
   /// Properties and publications have events of their own (`Attachment.Topic`).
@@ -128,6 +126,8 @@ package enum FeatureLevel {
 
   /// Key tables for indexes of ranges, and for partial GIN and GiST indexes.
   package static let extendedKeys: UInt32 = 30
+  /// A query that hides its transaction's latest changes sees their rows as of its snapshot, even if the writes saw newer ones.
+  package static let hiddenWrites: UInt32 = 30
 }
 
 extension Image {

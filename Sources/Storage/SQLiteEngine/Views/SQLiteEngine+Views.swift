@@ -149,13 +149,15 @@ extension SQLiteEngine {
   /// Outside of PostgreSQL's REPEATABLE READ, a transaction writes the newest rows, and may read an older snapshot
   /// afterwards. Finds the rows on which the two disagree. They are locked, so later commits add none.
   private func findOvertakenRows(of tablet: TabletID, _ transaction: EngineTransaction) async throws(EngineFailure) {
+    let shown = transaction.visibleMark(of: tablet)
+    transaction.views[tablet]?.forgetOvertaken(after: shown)
     guard let snapshot = transaction.snapshot, let view = transaction.views[tablet],
       !snapshot.covers(view.writtenAfter),
       view.own.definitions.isEmpty, transaction.formerTablets[tablet] == nil,
-      case let start = view.overtaken?.snapshot == snapshot ? view.overtaken!.mark : 0, start < view.own.mark,
+      case let start = view.overtaken?.snapshot == snapshot ? view.overtaken!.mark : 0, start < shown,
       let later = try await changedAfterSnapshot(history(of: tablet), transaction)
     else { return }
-    let changes = view.own[start..<view.own.mark]
+    let changes = view.own[start..<shown]
     let (rows, hasOnlyPrimaryKey) = try await withLocking(of: tablet, changeBytes: changes.count) {
       (connection) throws(EngineFailure) in
       var names: Set<Int> = []
@@ -165,7 +167,7 @@ extension SQLiteEngine {
       return (names, try connection.rowLocking().hasOnlyPrimaryKey)
     }
     view.hasOnlyPrimaryKey = hasOnlyPrimaryKey
-    view.overtake(rows, of: snapshot)
+    view.overtake(rows, of: snapshot, upTo: shown)
   }
 
   /// nil: the transaction reads the tablet's newest version as it is.

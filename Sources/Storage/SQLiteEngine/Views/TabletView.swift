@@ -236,11 +236,17 @@ final class TabletView {
   /// - Parameter changes: all own changes, on disk.
   func spilled(_ changes: LargeBytes) { own.spilled(changes) }
 
-  /// Adds to `overtaken`, for all own changes.
-  func overtake(_ rows: Set<Int>, of snapshot: Moment) {
+  /// Adds to `overtaken`, for the own changes up to the mark.
+  func overtake(_ rows: Set<Int>, of snapshot: Moment, upTo mark: Int) {
     let known = overtaken?.snapshot == snapshot ? overtaken!.rows : []
     if !rows.isSubset(of: known) { (past, earlier) = (nil, nil) }
-    overtaken = (snapshot, own.mark, known.union(rows))
+    overtaken = (snapshot, mark, known.union(rows))
+  }
+
+  /// A read that does not see the own changes after the mark must see their rows as the snapshot has them.
+  func forgetOvertaken(after mark: Int) {
+    guard let known = overtaken, known.mark > mark, !known.rows.isEmpty else { return }
+    (overtaken, past, earlier) = (nil, nil, nil)
   }
 
   /// Sets `displaced`.

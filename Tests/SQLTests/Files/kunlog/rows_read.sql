@@ -1,0 +1,55 @@
+-- Statements whose work must not grow with their tables.
+CREATE TABLE sale (id int PRIMARY KEY, buyer int NOT NULL, made int) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE TABLE line (sale int, number int, PRIMARY KEY (sale, number)) WITH (shard = 2, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE TABLE log (n int) WITH (shard = 2, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE INDEX ON sale (buyer);
+--> CREATE INDEX
+CREATE INDEX ON sale (made);
+--> CREATE INDEX
+INSERT INTO sale SELECT g, g / 4, g / 3 FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
+INSERT INTO line SELECT g / 2, g % 2 FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
+INSERT INTO log SELECT generate_series(1, 3000);
+--> INSERT 0 3000
+CREATE FUNCTION sales() RETURNS SETOF sale STABLE LANGUAGE sql AS 'SELECT * FROM sale';
+--> CREATE FUNCTION
+CREATE FUNCTION reads_few(query text) RETURNS boolean LANGUAGE plpgsql AS $$
+  DECLARE line text; total int := 0;
+  BEGIN
+    FOR line IN EXECUTE 'EXPLAIN ANALYZE ' || query LOOP
+      total := total + coalesce(substring(line FROM 'Rows Read: (\d+)')::int, 0);
+    END LOOP;
+    RETURN total < 500;
+  END $$;
+--> CREATE FUNCTION
+SELECT reads_few('SELECT sum(made) FROM sale');
+--> [reads_few bool]
+--> f
+SELECT reads_few('WITH w AS (UPDATE sale SET made = 0 WHERE id = 77 RETURNING buyer) SELECT id FROM sale JOIN w USING (buyer)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('WITH w AS (DELETE FROM sale WHERE id = 77 RETURNING buyer) DELETE FROM line USING sale s JOIN w USING (buyer) WHERE sale = s.id');
+--> [reads_few bool]
+--> t
+SELECT reads_few('WITH w AS (DELETE FROM sale WHERE id = 88 RETURNING buyer) DELETE FROM sale WHERE id IN (SELECT id FROM sale JOIN w USING (buyer))');
+--> [reads_few bool]
+--> t
+SELECT reads_few('DELETE FROM line WHERE ctid = ANY (ARRAY(SELECT ctid FROM line WHERE sale = 7))');
+--> [reads_few bool]
+--> t
+SELECT reads_few('DELETE FROM line WHERE ctid IN (SELECT ctid FROM line LIMIT 5 FOR UPDATE SKIP LOCKED)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('WITH batch AS (SELECT ctid FROM log LIMIT 5 FOR UPDATE) UPDATE log SET n = 0 FROM batch WHERE log.ctid = batch.ctid');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT made FROM sales() WHERE id = 5');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT id FROM sale ORDER BY made FETCH FIRST 5 ROWS WITH TIES');
+--> [reads_few bool]
+--> t
