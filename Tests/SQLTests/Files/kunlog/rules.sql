@@ -43,12 +43,18 @@ EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT a.town FROM (SELECT
 --> "        ->  Remote Scan on book  (shard 2) (actual rows=10 loops=1)"
 --> "              Remote SQL: SELECT r2.\"author\" FROM \"t3\" AS r2"
 --> "              Received: 90 bytes"
+--> "              ->  Index Only Scan using book_author_idx on book (actual rows=10 loops=1)"
+--> "                    Index Cond: (author=?)"
+--> "                    Rows Read: 10"
 --> "  ->  Remote Scan on author as i1 (actual rows=1 loops=1)"
 --> "        Keys: id from i0"
 --> "        Received: 19 bytes"
 --> "        ->  Remote Scan on author  (shard 1) (actual rows=1 loops=1)"
 --> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
 --> "              Received: 19 bytes"
+--> "              ->  Index Scan using author_pkey on author (actual rows=1 loops=1)"
+--> "                    Index Cond: (id=?)"
+--> "                    Rows Read: 1"
 --> EXPLAIN
 -- factor_or, imply_from_or.
 EXPLAIN (COSTS off) SELECT 1 FROM author a, book b
@@ -201,12 +207,19 @@ EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT b.id FROM book b JO
 --> "                          ->  Remote Scan on book  (shard 2) (actual rows=58 loops=2)"
 --> "                                Remote SQL: SELECT r0.\"id\", r0.\"author\" FROM \"t3\" AS r0"
 --> "                                Received: 2106 bytes"
+--> "                                Shard Runs: 2"
+--> "                                ->  Seq Scan on book (actual rows=117 loops=1)"
+--> "                                      Rows Read: 117"
 --> "                    ->  Remote Scan on author as i1 (actual rows=58 loops=2)"
 --> "                          Keys: id from i0"
 --> "                          Received: 1053 bytes"
 --> "                          ->  Remote Scan on author  (shard 1) (actual rows=58 loops=2)"
 --> "                                Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
 --> "                                Received: 1053 bytes"
+--> "                                Shard Runs: 2"
+--> "                                ->  Index Scan using author_pkey on author (actual rows=117 loops=1)"
+--> "                                      Index Cond: (id=?)"
+--> "                                      Rows Read: 117"
 --> EXPLAIN
 ANALYZE author, shelf, book;
 --> ANALYZE
@@ -217,7 +230,7 @@ EXPLAIN SELECT size FROM shelf s JOIN author a ON a.id = s.author WHERE town = '
 --> "  Remote SQL: SELECT r0.\"size\" AS c1 FROM \"t1\" AS r1 CROSS JOIN \"t2\" AS r0 WHERE typeof(r1.\"town\") <> '' AND ((r1.\"id\" = r0.\"author\") AND (r1.\"town\" = ?1))"
 --> "  ->  Nested Loop  (cost=0.00..26.00 rows=400 width=4)"
 --> "        ->  Seq Scan on author  (cost=0.00..2.40 rows=40 width=4)"
---> "        ->  Index Scan using shelf_author_idx on shelf  (cost=0.00..40.00 rows=2000 width=4)"
+--> "        ->  Index Scan using shelf_author_idx on shelf  (cost=0.00..0.50 rows=10 width=4)"
 --> "              Index Cond: (author=?)"
 --> EXPLAIN
 EXPLAIN SELECT id FROM book WHERE author = 3 AND sold = '2026-01-01';
