@@ -549,7 +549,7 @@ let package = Package(
           [
             "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLValues", "PreparedStatements", "RowStreams",
             "SQLPlan", "SQLTree", "SQLTypes",
-            "SessionCore", "SessionModel", "Settings", "ShardClient", "StorageModel",
+            "SessionCore", "SessionModel", "Settings", "ShardClient", "StorageModel", "StorageWire",
           ], unoptimized),
 
         target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLTypes"]),

@@ -10,6 +10,7 @@ import SessionCore
 import SessionModel
 import Settings
 import StorageModel
+import StorageWire
 
 /// EXPLAIN.
 @LoopActor
@@ -147,7 +148,7 @@ struct ExplainCommand {
   {
     let start = Loop.now
     scope.cancellation.shardWork = [:]
-    let collector = WorkCollector()
+    let collector = NotedWork()
     let outerWatch = exchange(&session.state.scanWatch, with: .measured(collector))
     defer { session.state.scanWatch = outerWatch }
     var work = Explanation.Work()

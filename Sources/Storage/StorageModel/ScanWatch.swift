@@ -1,5 +1,4 @@
 import Metadata
-import Synchronization
 
 /// What shards note about the scans of a session's statements.
 package enum ScanWatch: Sendable, Equatable {
@@ -8,9 +7,17 @@ package enum ScanWatch: Sendable, Equatable {
   /// They do not count, because no client has asked for them.
   case hidden
   /// They count, and EXPLAIN ANALYZE collects their figures.
-  case measured(WorkCollector)
+  case measured(any WorkCollector)
 
-  package var collector: WorkCollector? { if case .measured(let collector) = self { collector } else { nil } }
+  package var collector: (any WorkCollector)? { if case .measured(let collector) = self { collector } else { nil } }
+
+  package static func == (left: Self, right: Self) -> Bool {
+    switch (left, right) {
+    case (.counted, .counted), (.hidden, .hidden): true
+    case (.measured(let left), .measured(let right)): left === right
+    default: false
+    }
+  }
 }
 
 /// One way in which fragments read a tablet.
@@ -58,7 +65,8 @@ package struct FragmentWork: Sendable, Equatable {
 
   package init(sql: String, isWrite: Bool) { (self.sql, self.isWrite) = (sql, isWrite) }
 
-  fileprivate mutating func add(_ other: FragmentWork) {
+  /// Both must have the same steps.
+  package mutating func add(_ other: FragmentWork) {
     (runs, nanoseconds) = (runs &+ other.runs, nanoseconds &+ other.nanoseconds)
     indexedRows &+= other.indexedRows
     for (place, step) in other.steps.enumerated() {
@@ -71,32 +79,9 @@ package struct FragmentWork: Sendable, Equatable {
   }
 }
 
-/// Adds up the work of equal fragments with equal plans. Any thread can use it.
-package final class WorkCollector: Sendable, Equatable {
-  /// Routines can make any number of different fragments. Further ones are left out.
-  private static let maximumCount = 10_000
-
-  private struct Key: Hashable {
-    let shard: ShardID?
-    let texts: [[UInt8]]
-  }
-
-  private let state = Mutex<(places: [Key: Int], all: [FragmentWork])>(([:], []))
-
-  package init() {}
-
-  package func add(_ work: FragmentWork) {
-    let key = Key(shard: work.shard, texts: ([work.sql] + work.steps.map(\.text)).map { Array($0.utf8) })
-    state.withLock {
-      if let place = $0.places[key] { return $0.all[place].add(work) }
-      guard $0.all.count < Self.maximumCount else { return }
-      $0.places[key] = $0.all.count
-      $0.all.append(work)
-    }
-  }
-
+/// Takes the figures of fragments, on any thread.
+package protocol WorkCollector: AnyObject, Sendable {
+  func add(_ work: FragmentWork)
   /// Returns the work and forgets it.
-  package func take() -> [FragmentWork] { state.withLock { exchange(&$0, with: ([:], [])).all } }
-
-  package static func == (left: WorkCollector, right: WorkCollector) -> Bool { left === right }
+  func take() -> [FragmentWork]
 }

@@ -4,7 +4,7 @@ import StorageModel
 
 extension ScanWatch {
   init(wire: Kunlog_Storage_V1_ScanWatch) {
-    self = wire == .measured ? .measured(WorkCollector()) : wire == .hidden ? .hidden : .counted
+    self = wire == .measured ? .measured(NotedWork()) : wire == .hidden ? .hidden : .counted
   }
 
   var wire: Kunlog_Storage_V1_ScanWatch {

@@ -149,7 +149,7 @@ final class FragmentCursor: @unchecked Sendable {
     for counter in counters { counter.increment() }
   }
 
-  @inline(never) private func startMeter(_ collector: WorkCollector) throws(EngineFailure) {
+  @inline(never) private func startMeter(_ collector: any WorkCollector) throws(EngineFailure) {
     guard !connection.isBrief else {
       throw EngineFailure(error: SQLError(.programLimitExceeded, "a measured fragment needs a worker"))
     }

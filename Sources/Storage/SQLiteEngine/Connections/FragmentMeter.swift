@@ -28,14 +28,14 @@ final class FragmentMeter {
   }
 
   private let empty: FragmentWork
-  private let collector: WorkCollector
+  private let collector: any WorkCollector
   private let connection: TabletConnection
   private let rowMeter: RowMeter
   private var variants: [(sql: ExactText, variant: Variant)] = []
   private var running: Variant?
   private var (resumedAt, nanoseconds) = (Loop.now, 0)
 
-  init(_ empty: FragmentWork, _ collector: WorkCollector, on connection: TabletConnection) {
+  init(_ empty: FragmentWork, _ collector: any WorkCollector, on connection: TabletConnection) {
     (self.empty, self.collector, self.connection) = (empty, collector, connection)
     rowMeter = connection.rowMeter ?? RowMeter(on: connection.handle)
     connection.rowMeter = rowMeter
