@@ -138,9 +138,8 @@ struct ConditionAnalysis {
 
   /// What a comparison of a converted column implies for the column itself: `id = 7.0`, and MySQL's `name = BINARY 'a'`.
   private func converted(_ key: TypedExpression, _ name: String, _ values: [TypedExpression]) -> [KeyCondition] {
-    guard case .call(let call) = key, call.isCast || call.signature.name == "_convert",
-      let column = call.arguments.first,
-      case .column(_, _, let type) = column, values.allSatisfy(isConstant), values.count <= Self.maximumConverted
+    guard case .call(let call) = key, let column = call.convertedValue, case .column(relation, let index, let type) = column,
+      type == rangeTable[relation].columns[index].type, values.allSatisfy(isConstant), values.count <= Self.maximumConverted
     else { return [] }
     let isPoint = name == "=" || name == "IN"
     let bounds: [TypedExpression]
@@ -151,7 +150,7 @@ struct ConditionAnalysis {
       bounds = values.map { .inline("CAST(CASE CAST($1 AS TEXT) \(special) ELSE $1 END AS INTEGER)", [$0], type) }
       // Beyond 2^53, several integers are the same float.
       if type == .int8, call.type == .float8 { tests = bounds.map { .inline("($1 BETWEEN -9e15 AND 9e15)", [$0]) } }
-    } else if isPoint, call.type == .bytea, [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid) {
+    } else if isPoint, call.type == .bytea, !type.hasLatin1Bytes, [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid) {
       bounds = values.map { .inline("CAST($1 AS TEXT)", [$0], type) }
     } else {
       return []
@@ -254,6 +253,15 @@ struct ConditionAnalysis {
       !QueryWalker.outerRelations(of: subquery.query, rangeTable).contains(relation)
     else { return [] }
     return keys.flatMap { own($0, .list, [], .subquery(subquery)) }
+  }
+}
+
+extension TypedExpression.Call {
+  /// The argument of a cast, in either dialect.
+  fileprivate var convertedValue: TypedExpression? {
+    if isCast { return arguments[0] }
+    let isMySQL = [.mysqlCall, .mysqlBrief].contains(signature.implementation)
+    return isMySQL && arguments.first?.literal?.textValue == "_convert" ? arguments[1] : nil
   }
 }
 
