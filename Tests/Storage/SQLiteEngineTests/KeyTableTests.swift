@@ -85,6 +85,8 @@ struct KeyTableTests {
     try await Self.write("INSERT INTO t1 (id, name) VALUES (1, 'a')", fixture)
     let sql = "SELECT id FROM t1 WHERE /*+*/id IN (SELECT p1 FROM k20005_1) AND /*-*/name = '/*+*/' OR name = 'a'"
     #expect(try await fixture.readAlone(sql, [1]) == [[.integer(1)]])
+    let nested = "SELECT id FROM t1 WHERE /*+*/id IN (SELECT id FROM t1 /*+*/INDEXED BY i7/*-*/) AND /*-*/name = 'a'"
+    #expect(try await fixture.readAlone(nested, [1]) == [[.integer(1)]])
     await fixture.finish()
   }
 }

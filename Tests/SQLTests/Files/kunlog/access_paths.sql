@@ -106,6 +106,25 @@ SELECT scans($$SELECT * FROM job WHERE tags @> '{0}' AND team = 7$$);
 SELECT scans($$SELECT * FROM job WHERE (team = 7 OR made = 900) AND state = 'done'$$);
 --> [scans text]
 --> job_pkey, by_team, by_made
+-- Partial GIN indexes, indexes of ranges, and the values of joins.
+CREATE INDEX open_tags ON job USING gin ((tags || team)) WHERE state = 'open';
+--> CREATE INDEX
+CREATE INDEX by_span ON job USING gist (int4range(id, id + 5));
+--> CREATE INDEX
+SELECT scans($$SELECT * FROM job WHERE tags || team @> '{500}' AND state = 'open'$$), scans($$SELECT * FROM job WHERE tags || team @> '{500}'$$);
+--> [scans text | scans text]
+--> open_tags | job
+SELECT scans('SELECT * FROM job WHERE int4range(id, id + 5) @> 7');
+--> [scans text]
+--> by_span
+SELECT scans('SELECT * FROM unnest(ARRAY[5, 7]) tag JOIN job ON tags @> ARRAY[tag]');
+--> [scans text]
+--> by_tags
+SELECT scans('SELECT * FROM step s LEFT JOIN job j ON int4range(id, id + 5) @> s.job WHERE s.tool = 7');
+--> [scans text]
+--> by_tool, by_span
+DROP INDEX open_tags, by_span;
+--> DROP INDEX
 -- Either table of a join or a semi-join may come first.
 SELECT scans('SELECT * FROM step s JOIN job j ON j.id = s.job WHERE s.tool > 0 ORDER BY j.made DESC LIMIT 5');
 --> [scans text]
