@@ -130,6 +130,7 @@ package struct PlanDependencies: Sendable, Hashable {
       self[keyPath: path].merge(other[keyPath: path]) { own, _ in own }
     }
     modes.formUnion(other.modes)
+    featureLevel = featureLevel ?? other.featureLevel
     needsTransactionIDs = needsTransactionIDs || other.needsTransactionIDs || !other.aggregatedXmins.isEmpty
     arraysOfDomainArrays.formUnion(other.arraysOfDomainArrays)
     needsDomains = needsDomains || other.needsDomains
