@@ -27,6 +27,7 @@ TABLE = re.compile(rf"\b({'|'.join(TABLES)})\b")
 TWIN = r"whole_\1"
 # The only form of an unsorted scan, as `statement` writes it.
 SCAN = "SELECT t.id AS scanned"
+HINT = re.compile(r" \w+ INDEX[ A-Z]*\(.*?\)")
 # With more plans than this, the generator misses the last ones.
 MOST_PLANS = 6
 # A value that may become a parameter, and its type.
@@ -119,9 +120,13 @@ class Paths:
 
     def prepare(self, *statements: str) -> None:
         for sql in statements:
-            outcome = self.sessions.run(sql)
-            twin = self.sessions.kunlog.run(TABLE.sub(TWIN, sql)) if self.has_twins and TABLE.search(sql) else []
-            if failed := failure(outcome.expected + outcome.found + twin):
+            answers = self.sessions.layout.create(sql, self.sessions.kunlog.run)
+            if self.has_twins and TABLE.search(sql):
+                answers += self.sessions.kunlog.run(TABLE.sub(TWIN, sql))
+            # MariaDB gets no indexes and no hints: in an index, it finds 8 for `owner = 7.5`.
+            if not (self.is_mysql and sql.startswith("CREATE INDEX")):
+                answers += self.sessions.reference.run(sql)
+            if failed := failure(answers):
                 raise Failure(f"{sql}: {failed.text()}")
 
     def with_values(self, template: str) -> tuple[str, list[object]]:
@@ -141,7 +146,7 @@ class Paths:
         return VALUE.sub(written, template), values
 
     def first_difference(self, sql: str, values: list[object]) -> Outcome | None:
-        kunlog, expected = self.sessions.kunlog, self.answers(self.sessions.reference, sql, values)
+        kunlog, expected = self.sessions.kunlog, self.answers(self.sessions.reference, HINT.sub("", sql), values)
         for number in range(MOST_PLANS + 1):
             if failed := failure(kunlog.run(setting := f"SET kunlog.access_path = {number}")):
                 raise Failure(f"{setting}: {failed.text()}")
