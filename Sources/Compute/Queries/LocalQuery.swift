@@ -100,7 +100,7 @@ struct LocalQuery {
           run.close()
           return StaticSource(rows)
         }
-        for input in schedule.widen() { run.clear(inputs[input].table) }
+        for input in schedule.widen(foundRows: rows.rowCount) { run.clear(inputs[input].table) }
         try await fetch(&schedule, at: snapshot, into: run)
       }
     } catch {

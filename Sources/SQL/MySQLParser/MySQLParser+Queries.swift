@@ -264,7 +264,7 @@ extension MySQLParser {
     }
     if take("as") || isAtAlias { alias = try name() }
     while let kind = take(any: "use", "force", "ignore").flatMap(IndexHint.Kind.init) {
-      guard take(any: "index", "key") != nil else { throw unexpected() }
+      if !take("index") { try expect("key") }
       let purpose: IndexHint.Purpose? =
         take("for", "join") ? .search : take("for", "order", "by") || take("for", "group", "by") ? .order : nil
       table.indexHints.append(

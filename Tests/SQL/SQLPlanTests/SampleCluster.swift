@@ -117,7 +117,7 @@ final class SampleCluster {
       }
       let rows = try database.query(sql, parameters.map { try value($0) })
       if rows.count >= schedule.requiredRows ?? 0 { return rows }
-      for input in schedule.widen() { tables[input].removeAll() }
+      for input in schedule.widen(foundRows: rows.count) { tables[input].removeAll() }
     }
   }
 

@@ -141,8 +141,11 @@ package struct FetchSchedule {
   package var requiredRows: Int? { isPrefixCut ? limit : nil }
 
   /// Goes on with more rows of the input that was cut. Returns the inputs whose tables must be emptied.
-  package mutating func widen() -> [Int] {
-    prefixRows = prefixRows.flatMap { $0 * Self.growth <= KeySet.maximumCount ? $0 * Self.growth : nil }
+  ///
+  /// - Parameter foundRows: the result's rows so far, from which it guesses how many more it needs.
+  package mutating func widen(foundRows: Int) -> [Int] {
+    let growth = foundRows == 0 ? Self.growth : min(3 * limit / (2 * foundRows) + 1, 4 * Self.growth)
+    prefixRows = prefixRows.flatMap { $0 * growth <= KeySet.maximumCount ? $0 * growth : nil }
     (isPrefixCut, hasWidened) = (false, true)
     let stale = states.indices.filter { states[$0].dependsOnPrefix }
     for input in stale { states[input] = State() }

@@ -281,6 +281,8 @@ struct NestedLoops {
     guard let table = tables[id]?.table else { return (0, 0) }
     if let search = ownSearches[id] { return (0, search.rows) }
     if id == pagedTable { return (1, 0) }
+    let readsAll = query.limit == nil && !stopsEarly && pagedTable == nil
+    if readsAll, table.estimates.isAnalyzed, table.estimates.rows <= Self.fewRows { return (0, table.estimates.rows) }
     let sorted =
       query.orderBy.first?.expression ?? select.groupBy.first
       ?? (Paging.resultOrder(query, select).isEmpty ? select.rowOrder.first?.expression : nil)

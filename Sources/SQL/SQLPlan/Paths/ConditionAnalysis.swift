@@ -138,8 +138,10 @@ struct ConditionAnalysis {
 
   /// What a comparison of a converted column implies for the column itself: `id = 7.0`, and MySQL's `name = BINARY 'a'`.
   private func converted(_ key: TypedExpression, _ name: String, _ values: [TypedExpression]) -> [KeyCondition] {
-    guard case .call(let call) = key, let column = call.convertedValue, case .column(relation, let index, let type) = column,
-      type == rangeTable[relation].columns[index].type, values.allSatisfy(isConstant), values.count <= Self.maximumConverted
+    guard case .call(let call) = key, let column = call.convertedValue,
+      case .column(relation, let index, let type) = column,
+      type == rangeTable[relation].columns[index].type, values.allSatisfy(isConstant),
+      values.count <= Self.maximumConverted
     else { return [] }
     let isPoint = name == "=" || name == "IN"
     let bounds: [TypedExpression]
@@ -150,7 +152,9 @@ struct ConditionAnalysis {
       bounds = values.map { .inline("CAST(CASE CAST($1 AS TEXT) \(special) ELSE $1 END AS INTEGER)", [$0], type) }
       // Beyond 2^53, several integers are the same float.
       if type == .int8, call.type == .float8 { tests = bounds.map { .inline("($1 BETWEEN -9e15 AND 9e15)", [$0]) } }
-    } else if isPoint, call.type == .bytea, !type.hasLatin1Bytes, [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid) {
+    } else if isPoint, call.type == .bytea, !type.hasLatin1Bytes,
+      [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid)
+    {
       bounds = values.map { .inline("CAST($1 AS TEXT)", [$0], type) }
     } else {
       return []

@@ -21,7 +21,8 @@ struct LimitNullableKeys {
       let table = rewriter.paths(of: id, where: select.condition?.conjuncts ?? []),
       let rowKey = table.table.indexes.first(where: { $0.name == .rowKey })?.keys.map(\.value),
       !table.findsOneRow(before: []), varying(query.orderBy, table).dropFirst().contains(where: sortsNulls),
-      let path = table.paths(before: [], order: query.orderBy).first(where: \.hasWholeOrder), let rest = path.order?.rest,
+      let path = table.paths(before: [], order: query.orderBy).first(where: \.hasWholeOrder),
+      let rest = path.order?.rest,
       // Each subquery may read the whole table if it must filter its rows.
       path.sources.count == table.conjuncts.count || query.orderBy.count(where: sortsNulls) <= 2
     else { return nil }

@@ -498,7 +498,11 @@ struct SQLWriter {
     } else {
       text = implementation.sql(arguments: arguments, types: types(of: call.arguments, for: call.signature))
     }
-    if let filter = call.filter { text += " FILTER (WHERE \(try expression(filter)))" }
+    // An aggregate belongs to the innermost query whose columns it names, and SQLite does not see those of its order.
+    let ordering = Set(call.orderBy.flatMap(\.expression.relations)).subtracting(call.arguments.flatMap(\.relations))
+    let named = isRepeated ? rangeTable.columns(in: call.orderBy.map(\.expression), of: ordering) : []
+    let tests = try list([call.filter].compactMap(\.self)) + list(named).map { "typeof(\($0)) <> ''" }
+    if !tests.isEmpty { text += " FILTER (WHERE \(tests.joined(separator: " AND ")))" }
     return text
   }
 

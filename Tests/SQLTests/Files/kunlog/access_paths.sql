@@ -179,3 +179,12 @@ SET kunlog.enable_choose_paths = off;
 SELECT scans($$SELECT * FROM job WHERE state = 'done' ORDER BY made DESC LIMIT 5$$);
 --> [scans text]
 --> by_state
+-- A decimal beside an integer key, and a filter that CASE switches on.
+SELECT scans('SELECT * FROM job WHERE team = 7.0');
+--> [scans text]
+--> by_team
+PREPARE switched (boolean) AS SELECT * FROM job WHERE CASE WHEN $1 THEN team = 7 ELSE true END;
+--> PREPARE
+SELECT scans('EXECUTE switched(true)'), scans('EXECUTE switched(false)');
+--> [scans text | scans text]
+--> by_team | job
