@@ -37,8 +37,13 @@ struct DefinitionCommands {
     session.state.definitionStatement = SchemaStatement(
       text: command.text, principal: session.user, startedMicroseconds: session.services.clock())
     defer { session.state.definitionStatement = nil }
-    let kept = session.state.tableLocks.kept
-    defer { session.state.tableLocks.kept = kept }
+    let (kept, watch) = (session.state.tableLocks.kept, session.state.scanWatch)
+    defer { (session.state.tableLocks.kept, session.state.scanWatch) = (kept, watch) }
+    switch tree {
+    // Their checks of the rows would make an unused index look used.
+    case .createIndex, .alterTable: session.state.scanWatch = .hidden
+    default: break
+    }
     return try await session.catalogWriter.withoutHolders(scope) { () throws(SQLError) in
       try await lockNamedTables(of: tree)
       session.catalogWriter.beginPlanning()

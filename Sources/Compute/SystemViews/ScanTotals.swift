@@ -10,7 +10,7 @@ struct ScanTotals {
   private let image: Image
   /// Sequential scans by the table's id, and index scans by the index's.
   private var counts: [ObjectID: UInt64] = [:]
-  /// No replica of the others has answered, one is too old, or MySQL stores their rows.
+  /// In the others, a replica has not answered or is too old, or MySQL stores their rows.
   private var countingShards: Set<ShardID> = []
 
   init(_ session: ComputeSession) async {
@@ -18,9 +18,11 @@ struct ScanTotals {
     image = session.image
     for shard in image.shards.values.sorted(by: { $0.id < $1.id }) where shard.mysql == nil {
       let answers = shard.replicas.compactMap { nodes[$0] }
-      if !answers.isEmpty, answers.allSatisfy({ $0 != nil }) { countingShards.insert(shard.id) }
-      guard answers.count < shard.replicas.count else { continue }
-      session.report(.warning(.warning, "a replica of shard \(shard.id) does not answer, so its scans are not counted"))
+      if answers.count < shard.replicas.count {
+        session.report(.warning(.warning, "a replica of shard \(shard.id) does not answer, so its scans are unknown"))
+      } else if answers.allSatisfy({ $0 != nil }) {
+        countingShards.insert(shard.id)
+      }
     }
     for (kind, count) in nodes.values.flatMap({ $0 ?? [] }) {
       if let id = owner(of: kind) { counts[id, default: 0] &+= count }

@@ -70,8 +70,10 @@ extension TablePaths {
     let collected = collectingPaths(before: unread).filter(\.tests.isEmpty)
     func rank(_ path: AccessPath) -> (Double, Int, Double, Int) {
       let index = table.indexes.first { $0.name == path.index && $0.name != table.rowKey }
-      // An order is worth as much as one bound.
-      let rows = path.hasWholeOrder ? min(path.rows, table.estimates.rows * Self.boundShare) : path.rows
+      // An order is worth as much as one bound, and an equality more.
+      let bounded = table.estimates.rows * Self.boundShare
+      let isEquality = path.conditions.contains { $0.kind.isPoint && !$0.isFlag }
+      let rows = min(path.rows, isEquality ? bounded / 2 : path.hasWholeOrder ? bounded : .infinity)
       return (
         path.isUnique ? 0 : rows, path.hasWholeOrder ? 0 : 1, path.rowCost, index?.keys.count ?? table.columnCount
       )

@@ -130,7 +130,7 @@ struct TieBound: AnalyzerPart {
     guard analyzer.appliesPolicies, let last = query.lastCountedRow, case .select(let select) = query.body,
       select.isPlain,
       case let keys = query.orderBy.filter({ !$0.expression.isRowIndependent }), let first = keys.first,
-      isIndexed(first.expression)
+      hasIndex(for: first, where: select.condition?.conjuncts ?? [])
     else { return nil }
     let rows = Query(Select(targets: keys.map(\.expression), from: select.from, condition: select.condition))
     var whole = rows
@@ -160,19 +160,21 @@ struct TieBound: AnalyzerPart {
     return apply("($1 + $2)", last, .subquery(TypedSubquery(kind: .scalar, query: Query(ties))), .int8)
   }
 
-  /// A guess, on which no result depends.
-  private func isIndexed(_ value: TypedExpression) -> Bool {
-    guard value.relations.count == 1, let id = value.relations.first else { return false }
+  private func hasIndex(for key: SortKey, where conjuncts: [TypedExpression]) -> Bool {
+    guard key.expression.relations.count == 1, let id = key.expression.relations.first else { return false }
     switch analyzer.rangeTable[id].source {
     case .subquery(let query):
       guard case .select(let select) = query.body, query.limit == nil, query.offset == nil, select.isPlain else {
         return false
       }
-      return isIndexed(value.substituting(id, select.targets))
+      let passed = conjuncts.filter { !$0.hasSubquery }.map { $0.substituting(id, select.targets) }
+      return hasIndex(
+        for: key.by(key.expression.substituting(id, select.targets)),
+        where: passed + (select.condition?.conjuncts ?? []))
     case .table(let table):
-      let parts = planner.image.indexes(of: table.id).filter(\.options.isOrdered).flatMap(\.parts)
-      guard case .column(_, let index, _) = value.unwrapped else { return parts.contains { $0.expression != nil } }
-      return parts.contains { $0.column == index + 1 }
+      let indexed = IndexedTable(table, id, analyzer.rangeTable, planner)
+      let paths = TablePaths(indexed, where: conjuncts, reading: nil, analyzer.rangeTable)
+      return paths.paths(before: paths.partners, order: [key]).contains { $0.order != nil }
     default: return false
     }
   }

@@ -51,6 +51,7 @@ struct AccessPath {
   var isScan: Bool { conditions.isEmpty && indexConjuncts.isEmpty && rowKeys == nil }
   /// Whether its rows need no sort.
   var hasWholeOrder: Bool { order != nil && order?.groupRows == nil }
+  var testsOnlyFlags: Bool { !conditions.isEmpty && conditions.allSatisfy(\.isFlag) }
   var semiJoin: SemiJoin? { conditions.lazy.compactMap(\.semiJoin).first }
   var searchesKeyTable: Bool { if case .keyTable? = rowKeys { true } else { false } }
   /// The other relations by whose values it searches key tables.

@@ -133,7 +133,9 @@ final class JoinPlanner {
   }
 
   private func isWide(_ path: AccessPath) -> Bool {
-    path.semiJoin != nil
+    // A scan may find the first rows before a union has collected all.
+    if case .union? = path.rowKeys { return goal.wantedRows != nil && goal.order.isEmpty }
+    return path.semiJoin != nil
       || path.rowKeys == nil && !path.table.isIndexForced && (path.rowCost > 1 || tables.count > 1)
         && path.rows >= Self.wideShare * path.table.estimates.rows
   }

@@ -63,7 +63,7 @@ package final class PathPlanner {
   }
 
   /// In MySQL's dialect, a plan must give the order that split tables would have. It reads the index of each table's `ScanOrder`,
-  /// or sorts by that.
+  /// or sorts by that. If it can do neither without the risk of a slow plan, the order may differ.
   private func searchInScanOrder(
     _ join: FlatJoin, _ tables: [TablePaths], isOrdered: Bool, _ goal: SearchGoal,
     _ planner: (SearchGoal) -> JoinPlanner
@@ -76,17 +76,17 @@ package final class PathPlanner {
       return isPage || tables.count == 1 || tables.contains { $0.table.hints != nil }
         ? hinted(planner(goal), tables) : nil
     }
-    let first = scans[0]
-    if tables.count == 1, goal.takesSortKeys, !join.conjuncts.contains(where: \.isVolatile),
-      forcedPath > 0
-        || planner(goal).starts.contains(where: {
-          $0.index != first.path.index || $0.sources != first.path.sources || !$0.tests.isEmpty
-        })
-    {
+    let (first, canSort) = (scans[0], goal.takesSortKeys && !join.conjuncts.contains(where: \.isVolatile))
+    // Where no sort can restore the order, only a search that may be far better is worth another one.
+    let hasRival = planner(goal).starts.contains { path in
+      let isOther = path.index != first.path.index || path.sources != first.path.sources || !path.tests.isEmpty
+      return (isOther || path.isBlocking && goal.wantedRows != nil) && (canSort || !path.testsOnlyFlags)
+    }
+    if hasRival || canSort && forcedPath > 0 {
       var whole = goal
-      whole.order += first.keys
+      if canSort { whole.order += first.keys }
       if var search = hinted(planner(whole), tables) {
-        search.tieBreakers = first.keys
+        search.tieBreakers = canSort ? first.keys : []
         return search
       }
     }

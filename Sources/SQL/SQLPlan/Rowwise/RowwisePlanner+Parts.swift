@@ -149,6 +149,12 @@ extension RowwisePlanner {
     plan.isRepeatable = neededColumns != nil && !isOneOfSeveral && plan.search?.rowLocks?.targets.count == 1
     guard !returning.values.isEmpty else { return plan }
     try refuseRules(Trigger.Kind(plan.events), only: .instead, in: "RETURNING")
+    let hidden = analyzer.rangeTable.columns(in: returning.values, of: [target.relation])
+    for case .column(let id, let index, _) in hidden
+    where analyzer.rangeTable[id].columns[index].name == RangeTable.rowColumn && !isFallback {
+      throw analyzer.unsupported(
+        "RETURNING ctid in this change of a table without a primary key", hint: "Add a primary key.")
+    }
     let values = returning.values.map { value in
       analyzer.rangeTable.replace(in: value) { part in
         others.firstIndex(of: part).map { .column(relation: target.relation, index: width + $0, part.type) }

@@ -5,9 +5,10 @@ import TabletSQL
 extension SQLWriter {
   /// How the SELECT finds its rows; nil if SQLite chooses.
   mutating func plannedSearch(_ select: Select, of query: Query) -> Search? {
-    let wanted = wantedRows.take()
+    let (wanted, isOperand) = (wantedRows.take(), exchange(&isOperand, with: false))
     guard paths != nil else { return nil }
     var goal = SearchGoal(select, query, wantedRows: wanted)
+    if isOperand { goal.takesSortKeys = false }
     if rangeTable.keepsScanOrder { goal.wantedOrder = select.wantedOrder(in: query) }
     return plannedSearch(select, goal, mayBeMerged: isInSource && query.plainBranches != nil)
   }

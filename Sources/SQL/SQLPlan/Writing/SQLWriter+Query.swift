@@ -415,6 +415,8 @@ extension SQLWriter {
     let isCollated = isLeft && query.columns.contains { keyCollation($0.type) != nil }
     if !query.hasTail, !isCollated {
       if case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin) {
+        isOperand = true
+        defer { isOperand = false }
         if case .on = select.distinct {} else { return try queryInPlace(query) }
       }
       if case .setOperation = query.body, isLeft { return try queryInPlace(query) }
@@ -457,11 +459,12 @@ extension SQLWriter {
     guard let expression else { return missing }
     let text = try self.expression(expression)
     if case .constant = expression { return text }
-    let count = expression.isVolatile ? "n" : text
+    let isNamed = expression.isVolatile || expression.hasSubquery
+    let count = isNamed ? "n" : text
     let checked: SQLText =
       "(CASE WHEN \(count) < 0 THEN pg_raise('\(state)', '\(clause) must not be negative') "
       + "ELSE coalesce(\(count), \(missing)) END)"
-    return expression.isVolatile ? "(SELECT \(checked) FROM (SELECT \(text) AS n))" : checked
+    return isNamed ? "(SELECT \(checked) FROM (SELECT \(text) AS n))" : checked
   }
 }
 

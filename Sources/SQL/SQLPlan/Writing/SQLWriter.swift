@@ -58,6 +58,8 @@ struct SQLWriter {
   var isInSource = false
   /// The number of rows after which the reader of the next SELECT stops.
   var wantedRows: TypedExpression?
+  /// Whether the next SELECT is an operand of a set operation, and so can have no ORDER BY.
+  var isOperand = false
   /// Inside an expression of RETURNING: see `returning`.
   private(set) var isReturning = false
   /// Inside an expression whose weight is known; see `expression`.

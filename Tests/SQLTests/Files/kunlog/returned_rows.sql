@@ -74,3 +74,8 @@ SELECT fetched('SELECT * FROM (SELECT b.v FROM big a LEFT JOIN big b ON b.id = a
 SELECT fetched('SELECT v FROM big WHERE id IN (SELECT n + 1 FROM few) OR id = 3');
 --> [fetched int4]
 --> 5
+-- The compute node does not know the numbers of the rows that it writes.
+CREATE TABLE keyless (n int) WITH (shard = 1);
+--> CREATE TABLE
+DELETE FROM keyless USING (VALUES (1)) v (m) WHERE n = m RETURNING keyless.ctid;
+--> ERROR 0A000: RETURNING ctid in this change of a table without a primary key is not supported

@@ -76,3 +76,16 @@ SELECT id FROM large WHERE n >= 5e0 AND n <= 9007199254740992.5;
 --> [id int]
 --> 1
 --> 3
+-- An operand of a set operation takes no ORDER BY, although several indexes compete for it.
+SELECT id FROM box WHERE width = 4 AND depth = 2 UNION SELECT 7;
+--> [id int]
+--> 1
+--> 7
+SELECT 7 AS id UNION ALL SELECT id FROM box WHERE width IS NOT NULL AND name = 'é';
+--> [id int]
+--> 3
+--> 7
+WITH RECURSIVE chain AS (SELECT id FROM box WHERE width = 4 AND depth = 2 UNION ALL SELECT id + 1 FROM chain WHERE id < 2) SELECT id FROM chain;
+--> [id int]
+--> 1
+--> 2
