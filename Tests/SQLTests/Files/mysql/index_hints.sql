@@ -57,7 +57,7 @@ SELECT id FROM box WHERE BINARY name IN ('A', 'é');
 --> 2
 --> 3
 SELECT id FROM box WHERE BINARY name = x'ff';
---> [id int]
+--> [id]
 CREATE TABLE old_text (id int PRIMARY KEY, name varchar(9) CHARACTER SET latin1, KEY (name));
 --> OK
 INSERT INTO old_text VALUES (1, 'é');
