@@ -112,6 +112,9 @@ struct ShardQueries {
     if rules.contains(.orderJoins), !isLocal, tables.count > 1 {
       query = rewriter.rewrite(query) { query, _ in OrderLookups.apply(to: query, rewriter) }
     }
+    if rules.contains(.orderJoins), let rule = OrderSubqueries(of: query, rewriter.rangeTable) {
+      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
+    }
     var writer = SQLWriter(rangeTable: rewriter.rangeTable, place: place, tables: tables)
     writer.fusesArithmetic = rules.contains(.fuseArithmetic)
     let unindexed = UnindexedLookups(rangeTable: rewriter.rangeTable, image: image, query: query, isLocal: isLocal)

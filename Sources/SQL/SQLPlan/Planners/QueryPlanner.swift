@@ -90,7 +90,7 @@ final class QueryPlanner {
     var pushdown: SQLTemplate?
     let isHashed =
       rules.contains(.hashLargeJoins) && areTogether(relations) && !parts.identifiesRows(rangeTable)
-      && HashLargeJoins.applies(to: query, shards(rangeTable))
+      && HashLargeJoins.applies(to: query, shards(rangeTable), hasLimit: parts.hasLimit)
     if !parts.tables.isEmpty, parts.virtuals.isEmpty, !parts.mustStayLocal, !isHashed {
       let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules, paths: paths)
       // SQLite would merge them too, but only after their access paths are chosen.

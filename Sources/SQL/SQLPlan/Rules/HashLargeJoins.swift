@@ -5,19 +5,40 @@
 enum HashLargeJoins {
   private static let largeRows = 50_000.0
 
-  /// Not if a condition can use an index: then few rows may matter, and one request is fastest.
-  static func applies(to query: Query, _ shards: ShardQueries) -> Bool {
-    guard case .select(let select) = query.body, select.isGrouped, shards.planned.count > 1 else { return false }
-    var isLarge = false
-    for id in shards.planned {
-      guard let estimates = TableEstimates(id, shards.rangeTable, shards.image) else { return false }
-      let leading = Set(estimates.indexes.map { $0.parts[0].column - 1 })
-      let isNarrowed = shards.predicates[id]?.contains { condition in
-        condition.contains(intoQueries: false) { estimates.column($0).map(leading.contains) == true }
+  /// Not if a condition can use an index, or LIMIT may end a scan: then few rows may matter, and one request is fastest.
+  static func applies(to root: Query, _ shards: ShardQueries, hasLimit: Bool) -> Bool {
+    guard shards.planned.count > 1 else { return false }
+    let large = shards.planned.filter { TableEstimates($0, shards.rangeTable, shards.image)?.rows ?? 0 >= largeRows }
+    guard !large.isEmpty, case let grouped = groupedTables(in: root, shards.rangeTable),
+      !grouped.isDisjoint(with: large),
+      !hasLimit || grouped.isSuperset(of: large)
+    else { return false }
+    return shards.planned.allSatisfy { id in
+      guard let table = shards.paths.paths(of: id, where: shards.predicates[id] ?? [], shards.rangeTable) else {
+        return false
       }
-      if isNarrowed == true { return false }
-      isLarge = isLarge || estimates.rows >= largeRows
+      return (table.paths(before: []) + table.collectingPaths(before: [])).allSatisfy(\.testsOnlyFlags)
     }
-    return isLarge
+  }
+
+  /// The tables of the joins that are grouped once for the whole query.
+  private static func groupedTables(in root: Query, _ rangeTable: RangeTable) -> Set<Int> {
+    var (walker, queries, byCommonTable) = (QueryWalker(rangeTable: rangeTable), [Query](), [Int: Set<Int>]())
+    func tables(of query: Query) -> Set<Int> {
+      var (walker, found) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+      walker.onRelation = { id in
+        if case .table = rangeTable[id].source { found.insert(id) }
+        if case .commonTable(let common) = rangeTable[id].source { found.formUnion(byCommonTable[common] ?? []) }
+      }
+      walker.walk(query)
+      return found
+    }
+    walker.onQuery = { query in
+      for table in query.commonTables { byCommonTable[table.id] = tables(of: table.query) }
+      if case .select(let select) = query.body, select.isGrouped { queries.append(query) }
+    }
+    walker.walk(root)
+    let once = queries.filter { QueryWalker.outerRelations(of: $0, rangeTable).isEmpty }
+    return Set(once.map(tables).filter { $0.count > 1 }.joined())
   }
 }

@@ -70,14 +70,25 @@ extension SQLWriter {
   mutating func source(_ query: Query) throws(SQLError) -> SQLText {
     var isVolatile = false
     query.visit { if !isVolatile, $0.volatileSite != nil { isVolatile = true } }
-    return try self.query(isVolatile ? query.fenced : query)
+    return try isVolatile ? self.query(query.fenced) : estimated(query)
+  }
+
+  /// SQLite 3.40 expects one row from windows over groups, and so would join them without an index. An empty operand adds to that
+  /// estimate.
+  private mutating func estimated(_ query: Query) throws(SQLError) -> SQLText {
+    let text = try self.query(query)
+    guard case .select(let select) = query.body, select.hasWindows, !select.groupBy.isEmpty, !query.hasTail,
+      select.distinct == .no, !query.columns.isEmpty
+    else { return text }
+    let nulls = query.columns.map { _ -> SQLText in "NULL" }.joined(separator: ", ")
+    return "\(text) UNION ALL SELECT \(nulls) FROM json_each('[]'), json_each('[]')"
   }
 
   /// What follows AS in WITH. A volatile query runs once, also if a subquery reads it for each outer row.
   mutating func definition(of table: CommonTableQuery, in query: Query) throws(SQLError) -> SQLText {
     guard !table.isRecursive, table.isMaterialized || table.query.isVolatile(rangeTable) else {
       let query = isRepeated ? table.query : table.countingRecursion
-      return "(\(try table.isRecursive ? queryInPlace(query, isRecursive: true) : self.query(query)))"
+      return "(\(try table.isRecursive ? queryInPlace(query, isRecursive: true) : estimated(query)))"
     }
     // SQLite stores a table that is named twice. One that only the main FROM names is read as far as it is needed.
     if case .select(let select) = query.body, !table.query.assignsInRows {

@@ -188,3 +188,20 @@ PREPARE switched (boolean) AS SELECT * FROM job WHERE CASE WHEN $1 THEN team = 7
 SELECT scans('EXECUTE switched(true)'), scans('EXECUTE switched(false)');
 --> [scans text | scans text]
 --> by_team | job
+-- Joined subqueries get temporary indexes on the columns that join them.
+CREATE FUNCTION temporary_indexes(query text) RETURNS text LANGUAGE plpgsql AS $$
+  DECLARE line text; found text[];
+  BEGIN
+    FOR line IN EXECUTE 'EXPLAIN (VERBOSE, COSTS OFF) ' || query LOOP
+      found := found || substring(line FROM 'AUTOMATIC .*INDEX \((.*)\)');
+    END LOOP;
+    RETURN array_to_string(found, ', ');
+  END $$;
+--> CREATE FUNCTION
+SELECT temporary_indexes('WITH g AS (SELECT tool, sum(count(*)) OVER (ORDER BY tool) FROM step GROUP BY 1) SELECT * FROM g LEFT JOIN g h USING (tool)');
+--> [temporary_indexes text]
+--> c1=?
+SELECT temporary_indexes('WITH g AS (SELECT tool, number FROM step GROUP BY 1, 2) SELECT * FROM g a, g b, g c
+  WHERE b.number = 1 AND a.tool = c.tool AND b.tool = c.number') ~ '^c1=\?, .*c1=\?' AS by_tool;
+--> [by_tool bool]
+--> t

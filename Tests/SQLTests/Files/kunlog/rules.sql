@@ -364,6 +364,17 @@ EXPLAIN (COSTS off) SELECT town, count(*) FROM visit v JOIN author a ON a.id = v
 --> "                    ->  Remote Scan on visit  (shard 1)"
 --> "                          Remote SQL: SELECT r0.\"author\" AS c1, count(*) AS c2 FROM \"t9\" AS r0 GROUP BY r0.\"author\""
 --> EXPLAIN
+CREATE FUNCTION tier(query text) RETURNS text LANGUAGE plpgsql AS $$
+  DECLARE line text;
+  BEGIN
+    FOR line IN EXECUTE 'EXPLAIN ' || query LOOP RETURN substring(line FROM 'tier (\d)'); END LOOP;
+  END $$;
+--> CREATE FUNCTION
+-- Also in WITH, but not for each row of a page.
+SELECT tier('WITH t AS (SELECT town, count(*) n FROM visit v JOIN author a ON a.id = v.author GROUP BY 1) SELECT * FROM t ORDER BY n LIMIT 1'),
+  tier('SELECT (SELECT count(*) FROM visit v JOIN author a ON a.id = v.author WHERE v.id = s.id) FROM shelf s LIMIT 1');
+--> [tier text | tier text]
+--> 3 | 1
 EXPLAIN (COSTS off) SELECT town, count(*) FROM visit v JOIN author a ON a.id = v.author WHERE v.id < 9 GROUP BY 1;
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
