@@ -27,7 +27,7 @@ INSERT INTO part SELECT n, n % 5 FROM generate_series(0, 299) n;
 --> INSERT 0 300
 ANALYZE team, member, visit, part;
 --> ANALYZE
--- Each scan counts once, also that of CREATE INDEX. ANALYZE does not, nor does the fallback of a GIN index.
+-- Each scan counts once. ANALYZE and CREATE INDEX do not, nor does the fallback of a GIN index.
 SELECT count(*) FROM member WHERE age = 7;
 --> [count int8]
 --> 1
@@ -44,12 +44,12 @@ SELECT sum(kind) FROM team WHERE tags @> ARRAY[3];
 --> 15
 SELECT relname, seq_scan FROM pg_stat_user_tables;
 --> [relname name | seq_scan int8]
---> member | 2
+--> member | 1
 --> part | 0
 --> part_high | 1
 --> part_low | 1
 --> team | 0
---> visit | 1
+--> visit | 0
 SELECT relname, idx_scan FROM pg_stat_user_tables WHERE relname <> 'team';
 --> [relname name | idx_scan int8]
 --> member | 2

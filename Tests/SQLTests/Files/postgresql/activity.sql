@@ -13,6 +13,9 @@ UPDATE job SET state = 'taken' WHERE id = 1;
 -- session: waiter
 SET application_name = 'waiter';
 --> SET
+-- Outside of a block, a cancel gives 08007 if a busy shard does not confirm it in time.
+BEGIN;
+--> BEGIN
 UPDATE job SET state = 'mine' WHERE id = 1;
 --> waits
 -- session: watcher
@@ -33,6 +36,8 @@ SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE application_name = 'wa
 -- session: waiter
 \answer
 --> ERROR 57014: canceling statement due to user request
+ROLLBACK;
+--> ROLLBACK
 -- session: main
 COMMIT;
 --> COMMIT

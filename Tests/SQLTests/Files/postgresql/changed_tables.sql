@@ -169,6 +169,7 @@ WITH w AS (UPDATE note SET total = total + 1 WHERE id = 70 RETURNING *) SELECT w
 COMMIT;
 --> COMMIT
 -- session: b
+-- unwrapped: with small batches, the statement may read all rows as they are after the wait
 \answer
 --> [total int4 | total int4]
 --> 4 | 1
