@@ -31,7 +31,9 @@ extension Search.Probe {
       if let test = TypedExpression.all(passes) {
         let value = TypedExpression.caseWhen(
           [.init(condition: test, result: join.values[0])], otherwise: nil, join.values[0].type)
-        path.conditions[place].sql = join.sql.replacing([join.values[0]: value])
+        // A collation within the filter would become that of the comparison, and rule out the index.
+        let collated = TypedExpression.inline("($1 COLLATE \(join.collation ?? "BINARY"))", [value], value.type)
+        path.conditions[place].sql = join.sql.replacing([join.values[0]: collated])
       }
       tables += " LEFT JOIN \(path.source(writer)) ON \(try path.range(&writer))"
       let isFound = TypedExpression.isNull(join.key, isNegated: true)
