@@ -84,7 +84,7 @@ package final class MySQLSession: ClientSession {
       isBusy = true
       begin(message)
     } catch {
-      terminate(error)
+      terminate(error, isAnswer: true)
     }
   }
 
@@ -169,8 +169,11 @@ package final class MySQLSession: ClientSession {
   package var isBetweenTransactions: Bool { !isBusy && backend?.session.isInTransaction == false }
   var user: String? { backend?.session.state.login.name }
 
-  package func terminate(_ error: SQLError) {
+  package func terminate(_ error: SQLError) { terminate(error, isAnswer: isBusy || backend == nil) }
+
+  private func terminate(_ error: SQLError, isAnswer: Bool) {
     guard !isGone else { return }
+    if !isAnswer { stream.restartNumbers() }
     stream.send(MySQLError(backend?.session.commitProgress.terminationError(error) ?? error))
     end()
   }

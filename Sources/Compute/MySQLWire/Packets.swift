@@ -94,6 +94,9 @@ package struct PacketStream {
     }
   }
 
+  /// The next message answers no command. Clients take its number 0 for the end of the connection, and any other for a fault.
+  package mutating func restartNumbers() { (packetNumber, frameNumber) = (0, 0) }
+
   package mutating func takeOutput() -> [UInt8] {
     defer { output.removeAll(keepingCapacity: output.capacity <= 4096) }
     guard let compression else { return output }
