@@ -57,22 +57,25 @@ struct Case: Sendable, CustomTestStringConvertible {
     }
   }
 
-  /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names. Otherwise every sixth file in one, which the share chooses.
-  static let wrapped = selected.filter { $0.folder != .kunlog && $0.layout == .spread }.enumerated().flatMap {
-    place, file -> [Case] in
-    let share = place + (Share.number ?? 0)
+  /// Each file in the wrappers that KUNLOG_SQL_WRAPPERS names. Otherwise the share chooses files, and a wrapper for each.
+  static let wrapped: [Case] = {
+    let files = selected.filter { $0.folder != .kunlog && $0.layout == .spread }
     let named = ProcessInfo.processInfo.environment["KUNLOG_SQL_WRAPPERS"]?.words ?? []
-    if named.isEmpty, !share.isMultiple(of: 6) { return [] }
-    let chosen =
-      named.isEmpty
-      ? [Wrapper.allCases[share % Wrapper.allCases.count]]
-      : Wrapper.allCases.filter { named == ["all"] || named.contains($0.rawValue) }
-    let requests = named.isEmpty ? [1 + share % staleRequests] : Array(1...staleRequests)
-    return chosen.filter { file.folder == .postgresql || $0.keepsText }.flatMap { wrapper in
-      (wrapper == .staleRoutes ? requests.map(Optional.some) : [wrapper == .afterWrite ? Detour.secondAfterWrite : nil])
-        .map {
-          Case(folder: file.folder, name: file.name, layout: wrapper.layout, wrapper: wrapper, staleRequest: $0)
-        }
+    guard named.isEmpty else {
+      let wrappers = Wrapper.allCases.filter { named == ["all"] || named.contains($0.rawValue) }
+      return files.flatMap { file in wrappers.flatMap { file.wrapped(in: $0, requests: Array(1...staleRequests)) } }
+    }
+    return Share.cases(of: files, oneIn: 12).enumerated().flatMap { place, file in
+      let turn = place + (Share.number ?? 0)
+      return file.wrapped(in: Wrapper.allCases[turn % Wrapper.allCases.count], requests: [1 + turn % staleRequests])
+    }
+  }()
+
+  private func wrapped(in wrapper: Wrapper, requests: [Int]) -> [Case] {
+    guard folder == .postgresql || wrapper.keepsText else { return [] }
+    let usual = wrapper == .afterWrite ? Detour.secondAfterWrite : nil
+    return (wrapper == .staleRoutes ? requests.map(Optional.some) : [usual]).map {
+      Case(folder: folder, name: name, layout: wrapper.layout, wrapper: wrapper, staleRequest: $0)
     }
   }
 

@@ -5,7 +5,8 @@ extension FirstLane {
   @Suite
   struct ComputedValueTests {
     @Test(
-      "The values of a function that is falsely declared IMMUTABLE are the same on all replicas, and after a move and a split"
+      "The values of a function that is falsely declared IMMUTABLE are the same on all replicas, and after a move and a split",
+      .turn(2)
     )
     func falseDeclaration() throws {
       let cluster = try Cluster()

@@ -31,7 +31,9 @@ extension FirstLane {
       try String(contentsOfFile: "\(cluster.data)/log/\(name).log", encoding: .utf8)
     }
 
-    @Test("A replica starts on a full disk, takes part, and catches up when there is space; a shard of such reads")
+    @Test(
+      "A replica starts on a full disk, takes part, and catches up when there is space; a shard of such reads", .turn(3)
+    )
     func start() throws {
       try SmallDisk.underShard2 { cluster, disks in
         _ = try cluster.query("CREATE TABLE small (id int PRIMARY KEY, pad text) WITH (shard = 2)")

@@ -30,7 +30,7 @@ extension FirstLane {
       #expect(try cluster.kunlog(["shard", "verify", "--data", cluster.data]).contains("mail: agrees with its table"))
     }
 
-    @Test("Entries follow equal rows through a split, and a duplicate names the first key that it violates")
+    @Test("Entries follow equal rows through a split, and a duplicate names the first key that it violates", .turn(3))
     func uniqueKeys() throws { try Cluster().run(script: "unique_keys") }
 
     @Test("A family's global indexes last through DDL and a restore, and show in no dump or stream", .long)

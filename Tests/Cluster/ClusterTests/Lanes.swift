@@ -1,4 +1,5 @@
 import Foundation
+import TestChance
 import Testing
 
 /// The tests of a lane run one after another, beside those of the other lane. Add a suite to the lane that ends first.
@@ -63,5 +64,10 @@ extension Trait where Self == ConditionTrait {
   /// For a test for which the usual run has no time.
   static var long: Self {
     .enabled(if: ProcessInfo.processInfo.environment["KUNLOG_LONG_TESTS"] != nil, "only with tools/test --long")
+  }
+
+  /// For slow tests of one area, which take turns: a share runs those with one of the numbers 1 to 3.
+  static func turn(_ number: Int) -> Self {
+    .enabled(if: Share.cases(of: [1, 2, 3]).contains(number), "in another share")
   }
 }

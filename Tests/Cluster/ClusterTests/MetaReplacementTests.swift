@@ -5,7 +5,7 @@ extension FirstLane {
   /// The metadata log's own nodes change under a running cluster.
   @Suite
   struct MetaReplacementTests {
-    @Test("All meta nodes of a quick start are replaced; every role goes on, restarted processes too")
+    @Test("All meta nodes of a quick start are replaced; every role goes on, restarted processes too", .turn(1))
     func replaceAll() throws {
       let cluster = try Cluster()
       _ = try cluster.query("CREATE TABLE t (id int PRIMARY KEY) WITH (shard = 1)")

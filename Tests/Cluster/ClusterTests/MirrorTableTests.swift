@@ -43,7 +43,7 @@ extension SecondLane {
       #expect(try cluster.query(total) == "216")
     }
 
-    @Test("A shard that is added gets its copies while they are written: all are alike, and nothing fails")
+    @Test("A shard that is added gets its copies while they are written: all are alike, and nothing fails", .turn(3))
     func addedShard() throws {
       let cluster = try Cluster()
       let data = ["--data", cluster.data]

@@ -54,7 +54,7 @@ extension FirstLane {
       #expect(result.status == 0, "\(result.output)\(result.errors)")
     }
 
-    @Test("kunlog meta status shows each meta node, and names those that do not answer where nobody leads")
+    @Test("kunlog meta status shows each meta node, and names those that do not answer where nobody leads", .turn(2))
     func metaStatus() throws {
       let cluster = try Cluster()
       try waitUntil("a leader is seen by all") {

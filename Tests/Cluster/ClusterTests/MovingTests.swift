@@ -6,7 +6,8 @@ extension SecondLane {
   @Suite
   struct MovingTests {
     @Test(
-      "Tables move to the other shard and back under load: no statement fails, every acknowledged row is there once")
+      "Tables move to the other shard and back under load: no statement fails, every acknowledged row is there once",
+      .turn(1))
     func underLoad() throws {
       let cluster = try Cluster()
       let report = try Moving.load(cluster, connections: 8) {

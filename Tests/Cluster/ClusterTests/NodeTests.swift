@@ -39,7 +39,9 @@ extension FirstLane {
       try cluster.kunlog(["log", "show", "--family", "nodes", "--data", cluster.data])
     }
 
-    @Test("A compute node comes in and takes clients; one that leaves lets its sessions end, and ends those that last")
+    @Test(
+      "A compute node comes in and takes clients; one that leaves lets its sessions end, and ends those that last",
+      .turn(1))
     func compute() throws {
       let cluster = try Cluster()
       let data = ["--data", cluster.data]
@@ -81,7 +83,8 @@ extension FirstLane {
     }
 
     @Test(
-      "A node that does not answer is marked in the log, and marked well once it does; a replica that stays away is replaced"
+      "A node that does not answer is marked in the log, and marked well once it does; a replica that stays away is replaced",
+      .turn(3)
     )
     func failures() throws {
       let cluster = try Cluster()

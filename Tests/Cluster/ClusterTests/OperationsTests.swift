@@ -34,7 +34,7 @@ extension SecondLane {
       arguments: Share.cases(of: ["watching", "queues", "dumps", "conflicts", "pipelines"]))
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
-    @Test("Scripts that kill processes of a quick start", arguments: Share.cases(of: ["orders", "loops"]))
+    @Test("Scripts that kill processes of a quick start", .turn(3), arguments: Share.cases(of: ["orders", "loops"]))
     func killing(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test(
@@ -47,16 +47,16 @@ extension SecondLane {
     @Test("Commands say what has happened, and advise what works", .long)
     func advice() throws { try Cluster().run(script: "advice") }
 
-    @Test("Locks and definitions hold on all compute nodes, also on one that falls silent or starts again")
+    @Test("Locks and definitions hold on all compute nodes, also on one that falls silent or starts again", .turn(1))
     func locks() throws {
       let cluster = try Cluster()
       for name in ["fencing", "table_locks"] { try cluster.run(script: name) }
     }
 
-    @Test("A statement that fails or is cancelled has committed nothing, unless its error says otherwise")
+    @Test("A statement that fails or is cancelled has committed nothing, unless its error says otherwise", .turn(2))
     func answers() throws { try Cluster().run(script: "answers") }
 
-    @Test("Locks, LISTEN and NOTIFY take effect once, and with their transaction")
+    @Test("Locks, LISTEN and NOTIFY take effect once, and with their transaction", .turn(2))
     func sessionEffects() throws { try Cluster().run(script: "session_effects") }
 
     @Test("No lock is handed on while a shard is silent, and a node that is cut off says so", .long)

@@ -14,7 +14,7 @@ extension SecondLane {
       CREATE TABLE  testtable_p4  PARTITION OF testtable FOR VALUES WITH (MODULUS 4, REMAINDER 3);
       """
 
-    @Test("The seed's steps run verbatim, and ten thousand rows are there at every compute node at once")
+    @Test("The seed's steps run verbatim, and ten thousand rows are there at every compute node at once", .turn(2))
     func seed() throws {
       let cluster = try Cluster()
       #expect(try cluster.query(Self.seedTables) == "")
@@ -46,7 +46,7 @@ extension SecondLane {
       #expect(try cluster.query(#"\dt"#).contains("public|testtable_p3|table|abc"))
     }
 
-    @Test("What was acknowledged survives kill -9 of one process of each role in turn, and each comes back")
+    @Test("What was acknowledged survives kill -9 of one process of each role in turn, and each comes back", .turn(2))
     func killOne() throws {
       let cluster = try Cluster(failsOverQuickly: true)
       _ = try cluster.query("CREATE TABLE t (id int PRIMARY KEY, v text) WITH (shard = 1)")
@@ -75,7 +75,7 @@ extension SecondLane {
       #expect(try cluster.query("SELECT count(*) FROM t WHERE v = 'silent'") == "3")
     }
 
-    @Test("What was acknowledged survives kill -9 of all processes at once")
+    @Test("What was acknowledged survives kill -9 of all processes at once", .turn(2))
     func killAll() throws {
       let cluster = try Cluster()
       _ = try cluster.query(
@@ -94,7 +94,7 @@ extension SecondLane {
       #expect(try cluster.query("SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM b)") == "200|200")
     }
 
-    @Test("A given password replaces the default, and stays at the next start")
+    @Test("A given password replaces the default, and stays at the next start", .turn(2))
     func password() throws {
       let cluster = try Cluster()
       let start = ["quickstart", "--data", cluster.data, "--detach"]
@@ -121,7 +121,8 @@ extension SecondLane {
     }
 
     @Test(
-      "Drivers create, insert with parameters and read every type back; generated statements get the answers of PostgreSQL 15"
+      "Drivers create, insert with parameters and read every type back; generated statements get the answers of PostgreSQL 15",
+      .turn(1)
     )
     func drivers() throws {
       let cluster = try Cluster.shared()
@@ -137,7 +138,7 @@ extension SecondLane {
       #expect(answers.status == 0, "\(answers.output)\(answers.errors)")
     }
 
-    @Test("MySQL's clients share rows and locks with PostgreSQL's, and a dump goes to MariaDB and back")
+    @Test("MySQL's clients share rows and locks with PostgreSQL's, and a dump goes to MariaDB and back", .turn(3))
     func mysql() throws {
       let cluster = try Cluster.shared()
       try Program.script("mysql_clients", "\(cluster.ports.postgres)")

@@ -98,7 +98,8 @@ extension FirstLane {
       #expect(try cluster.query("SELECT count(*) FROM moving") == rows)
     }
 
-    @Test("A drain can be taken back; with automatic rebalancing on, the manager evens a new shard out by itself")
+    @Test(
+      "A drain can be taken back; with automatic rebalancing on, the manager evens a new shard out by itself", .turn(1))
     func automatic() throws {
       let cluster = try Cluster()
       for number in 1...8 {

@@ -23,7 +23,9 @@ extension FirstLane {
     }
 
     /// The archive is of a version in which two transactions could enter one value into a partial unique index.
-    @Test("A shard whose log conflicts starts and is recovered; replicas that differ are rebuilt from a majority only")
+    @Test(
+      "A shard whose log conflicts starts and is recovered; replicas that differ are rebuilt from a majority only",
+      .turn(2))
     func repair() throws {
       let cluster = try Cluster(archive: Program.folder + "/Clusters/conflicting-log.tar.xz")
       #expect(try cluster.query("SELECT count(*) FROM other") == "100")

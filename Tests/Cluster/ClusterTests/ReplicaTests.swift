@@ -66,7 +66,8 @@ extension FirstLane {
     }
 
     @Test(
-      "A replica whose disk is lost is made anew from the others; what would lose the majority is refused, with what to do"
+      "A replica whose disk is lost is made anew from the others; what would lose the majority is refused, with what to do",
+      .turn(1)
     )
     func rebuild() throws {
       let cluster = try Cluster(failsOverQuickly: true)

@@ -13,7 +13,9 @@ extension SecondLane {
         """)
     }
 
-    @Test("A table group moves under load and stays together: no statement fails, every acknowledged row is there once")
+    @Test(
+      "A table group moves under load and stays together: no statement fails, every acknowledged row is there once",
+      .turn(2))
     func underLoad() throws {
       let cluster = try Cluster()
       let data = ["--data", cluster.data]

@@ -46,11 +46,12 @@ extension SecondLane {
       #expect(try cluster.query("SELECT count(*) FROM kunlog.transactions") == "0")
     }
 
-    @Test("Snapshots go on with a shard's next leader, also amid their rows")
+    @Test("Snapshots go on with a shard's next leader, also amid their rows", .turn(3))
     func failover() throws { try Cluster().run(script: "failover_snapshots") }
 
     @Test(
-      "The bank: random processes die, the total stays, what was acknowledged is there, nothing is in doubt afterwards")
+      "The bank: random processes die, the total stays, what was acknowledged is there, nothing is in doubt afterwards",
+      .turn(1))
     func bank() throws {
       let cluster = try Cluster()
       let output = try Program.script(

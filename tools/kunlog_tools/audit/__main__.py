@@ -33,7 +33,7 @@ from .moments import Moment, Recorder, last_chances
 from .sources import GeneratedLife, Source, SQLFile
 
 PROPERTIES = ["changes", "schemas", "tables"]
-SHARE_SECONDS = 16
+SHARE_SECONDS = 12
 MEMORY = Path("/dev/shm")
 SCRATCH_BYTES = 2 << 30
 

@@ -38,8 +38,8 @@ LARGE = {"long", "mutants", "counts"}
 # These wait for nothing that could time out, so they run beside the other test targets, with the processor time that those leave.
 UNTIMED = {
     "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests", "RaftTests",
-    "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
-    "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "mutants"}
+    "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SQLiteTests", "SegmentedLogTests",
+    "SimulatorTests", "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "mutants"}
 # These have generous timeouts, so they give way to the other targets, but end before ClusterTests begins.
 PATIENT = {"MySQLTablesTests", "SQLTests"}
 # The usual run has time for one check of each pair. The share chooses it.
@@ -111,8 +111,8 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
         print(f"share {number} of {shares.count()}; to repeat a check: tools/test --share {number} NAME")
         checks["check-audit"] += ["--share", str(number)]
         if not arguments.names:
-            chosen_import = shares.IMPORTS[number % len(shares.IMPORTS)]
-            checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *shares.SUBSCRIBERS, chosen_import]
+            streams = [*shares.SUBSCRIBERS[number % len(shares.SUBSCRIBERS)], shares.IMPORTS[number % len(shares.IMPORTS)]]
+            checks["check-streams"] = ["tools/check-streams", "--kunlog", program, *streams]
             checks["check-mysql-shards"] = mysql_shards(program, shares.MYSQL_SHARD_PARTS[number % len(shares.MYSQL_SHARD_PARTS)])
             runs = [(name, layout) for name, layouts in GENERATED.items() for layout in layouts]
             chosen, layout = runs[number % len(runs)]

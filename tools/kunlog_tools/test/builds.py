@@ -46,7 +46,7 @@ class Outcome:
     def skipped(self) -> list[str]:
         if self.is_skipped_script:
             return [self.output.strip()]
-        return re.findall(r"^➜ (Test .* skipped.*)", self.output, re.MULTILINE)
+        return re.findall(r"^➜ (Test .* skipped(?!: \"in another share).*)", self.output, re.MULTILINE)
 
     @property
     def passed(self) -> int:

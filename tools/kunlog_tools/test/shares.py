@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from kunlog_tools import ROOT
 from kunlog_tools.streams.checks import CHECKS
 
-# Every run has the checks of subscribers, and one of these imports. The other checks of streams are long.
-SUBSCRIBERS = ["subscription", "messages", "slots", "moved-rows"]
+# Every run has one group of the checks of subscribers, and one of these imports. The other checks of streams are long.
+SUBSCRIBERS = [["subscription"], ["messages", "slots", "moved-rows"]]
 IMPORTS = ["postgresql", "mariadb", "postgresql-values", "mariadb-values", "mariadb-proof"]
-USUAL_STREAMS = [*SUBSCRIBERS, *IMPORTS]
+USUAL_STREAMS = [*(name for group in SUBSCRIBERS for name in group), *IMPORTS]
 LONG_STREAMS = [name for name in CHECKS if name not in USUAL_STREAMS]
 # Every run has one of these groups.
 MYSQL_SHARD_PARTS = [["quickstart", "alterations", "moves"], ["queues", "twins"]]
