@@ -87,7 +87,7 @@ extension MySQLBackend {
     }
   }
 
-  private static let kunlogSettings = ["access_path", "as_of", "max_staleness"]
+  private static let kunlogSettings = ["access_path", "as_of", "max_staleness", "skipped_rule"]
 
   private func sessionSettings(for variables: MySQLVariables) throws(SQLError) -> SessionSettings {
     let level = FeatureLevel.mysqlFunctions

@@ -207,6 +207,7 @@ package struct MySQLVariables: Sendable {
     "transaction_isolation": "tx_isolation", "transaction_read_only": "tx_read_only",
     "storage_engine": "default_storage_engine", "kunlog.as_of": "kunlog_as_of",
     "kunlog.max_staleness": "kunlog_max_staleness", "kunlog.access_path": "kunlog_access_path",
+    "kunlog.skipped_rule": "kunlog_skipped_rule",
   ]
   private static func canonical(_ name: Substring) -> String { synonyms[String(name)] ?? String(name) }
 
@@ -307,7 +308,7 @@ package struct MySQLVariables: Sendable {
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
     tx_isolation=REPEATABLE-READ tx_read_only=OFF timestamp=0 unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
     character_set_server=utf8mb4 collation_server=utf8mb4_general_ci default_week_format=0 div_precision_increment=4
-    default_regex_flags= kunlog_access_path= \(tuning)
+    default_regex_flags= kunlog_access_path= kunlog_skipped_rule= \(tuning)
     """
   ).merging(fixed) { first, _ in first }
 

@@ -49,12 +49,13 @@ package final class PlanCache {
     package var ignoresPolicies: Bool
     var disabledRules: [Rule]
     var forcedPath: Int
+    var skippedRule: String
 
     package init(
       declaredTypes: [UInt32], _ session: SessionInfo, formats: ValueFormats, variables: RoutineVariables?,
-      ignoresPolicies: Bool, disabledRules: [Rule], forcedPath: Int
+      ignoresPolicies: Bool, disabledRules: [Rule], forcedPath: Int, skippedRule: String
     ) {
-      self.forcedPath = forcedPath
+      (self.forcedPath, self.skippedRule) = (forcedPath, skippedRule)
       (user, database, searchPath, timeZone) = (session.user, session.database, session.searchPath, session.timeZone)
       (self.declaredTypes, self.formats, self.variables) = (declaredTypes, formats, variables)
       (self.ignoresPolicies, self.disabledRules, mysql) = (ignoresPolicies, disabledRules, session.mysql)

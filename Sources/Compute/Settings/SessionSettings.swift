@@ -238,6 +238,7 @@ package struct StatementSettings {
   package let workMemoryBytes: Int
   package let disabledRules: [Rule]
   package let forcedPath: Int
+  package let skippedRule: String
   package let replicaReading: ReplicaReading?
 
   package init(_ settings: SessionSettings) {
@@ -245,6 +246,7 @@ package struct StatementSettings {
     workMemoryBytes = settings.bytes("work_mem")
     disabledRules = Rule.allCases.filter { !settings.flag($0.settingName) }
     forcedPath = Int(settings.known(PathPlanner.forcedPathSetting)) ?? 0
+    skippedRule = settings.known(Optimizer.skippedRuleSetting)
     timeoutMilliseconds = settings.milliseconds("statement_timeout")
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
     deadlockNanoseconds = UInt64(settings.milliseconds("deadlock_timeout")) * 1_000_000

@@ -38,7 +38,10 @@ package enum SettingTable {
     } + [
       SettingDefinition(
         name: PathPlanner.forcedPathSetting, kind: .integer(minimum: 0, maximum: 1000, unit: .none), standard: "0",
-        summary: "For tests: makes each SELECT take its n-th access path instead of the best.")
+        summary: "For tests: makes each SELECT take its n-th access path instead of the best."),
+      SettingDefinition(
+        name: Optimizer.skippedRuleSetting, kind: .choice(["off"] + Optimizer.ruleNames), standard: "off",
+        summary: "For tests: makes the optimizer leave out one rule."),
     ]
 
   static let isolationLevels = ["serializable", "repeatable read", "read committed", "read uncommitted"]

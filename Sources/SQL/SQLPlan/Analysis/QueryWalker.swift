@@ -64,6 +64,17 @@ struct QueryWalker {
 }
 
 extension Query {
+  /// The entries of WITH in the query and in all its subqueries, by their ids. Empty if no FROM names any.
+  func allCommonTables(_ rangeTable: RangeTable) -> [Int: CommonTableQuery] {
+    guard rangeTable.entries.contains(where: { if case .commonTable = $0.source { true } else { false } }) else {
+      return [:]
+    }
+    var (walker, tables) = (QueryWalker(rangeTable: rangeTable), [Int: CommonTableQuery]())
+    walker.onQuery = { for table in $0.commonTables { tables[table.id] = table } }
+    walker.walk(self)
+    return tables
+  }
+
   /// The query without entries of WITH that nothing refers to, so that they are not read.
   func withoutUnusedTables(_ rangeTable: RangeTable) -> Query {
     guard !commonTables.isEmpty else { return self }

@@ -10,16 +10,18 @@ struct ShardQueries {
 
   let rangeTable: RangeTable
   let image: Image
-  let rules: Set<Rule>
   /// See `PredicateCollector`.
   let predicates: [Int: [TypedExpression]]
   /// The tables in the order of `QueryPlan.relations`.
   let planned: [Int]
-  let paths: PathPlanner
+  /// Not retained, because `QueryFacts.joinOrders` holds one of these values. The planner of the query outlives both.
+  unowned let facts: QueryFacts
+
+  var rules: Set<Rule> { facts.rules }
+  var paths: PathPlanner { facts.paths }
 
   func with(_ rangeTable: RangeTable) -> ShardQueries {
-    ShardQueries(
-      rangeTable: rangeTable, image: image, rules: rules, predicates: predicates, planned: planned, paths: paths)
+    ShardQueries(rangeTable: rangeTable, image: image, predicates: predicates, planned: planned, facts: facts)
   }
 
   func rewriter(by rules: Set<Rule>? = nil) -> Rewriter {
@@ -33,50 +35,16 @@ struct ShardQueries {
   }
 
   /// For a query that is the whole of a fragment.
-  func ordered(_ query: Query) -> Query {
-    rules.contains(.orderJoins) ? OrderJoins(shards: self).apply(to: query) ?? query : query
-  }
+  func ordered(_ query: Query) -> Query { Optimizer(rewriter: rewriter(), facts: facts).run(.joinOrder, on: query) }
 
   /// - Parameters:
   ///   - query: gets the form in which it is to be written.
   ///   - tables: in the order of their slots.
   ///   - getsKeys: the keys of other inputs may be added to its conditions.
   func writer(for query: inout Query, tables: [Int], getsKeys: Bool = false) -> SQLWriter {
-    let rewriter = self.rewriter()
-    if !getsKeys { query = preparingForIndexes(query, rewriter) }
-    return with(rewriter.rangeTable).shardWriter(for: &query, tables: tables)
-  }
-
-  /// The rewrites that let an index find few rows.
-  private func preparingForIndexes(_ root: Query, _ rewriter: Rewriter) -> Query {
-    let keys = rules.contains(.pushConditions) ? UnionKeys(shards: self).conditions(in: root) : [:]
-    let predicates = predicates.merging(keys, uniquingKeysWith: +)
-    return rewriter.rewrite(root) { given, isRoot in
-      let query = isRoot ? given : adding(predicates, to: given, rewriter)
-      if rules.contains(.probeExtremes), let probes = ProbeExtremes(rewriter: rewriter).apply(to: query) {
-        return probes
-      }
-      guard rules.contains(.splitLimit) else { return query }
-      return LimitDistinctKeys(rewriter: rewriter).apply(to: query) ?? LimitNullableKeys(rewriter: rewriter).apply(
-        to: query)
-        ?? query
-    }
-  }
-
-  /// Gives a subquery those conditions of the queries around it by which an index can be searched.
-  private func adding(_ predicates: [Int: [TypedExpression]], to query: Query, _ rewriter: Rewriter) -> Query {
-    guard case .select(var select) = query.body else { return query }
-    let known = ([select.condition].compactMap(\.self) + select.from.flatMap(\.conditions)).flatMap(\.conjuncts)
-    var added: [TypedExpression] = []
-    for id in select.from.filterable.sorted() {
-      guard let pushed = predicates[id]?.filter({ !known.contains($0) }), !pushed.isEmpty,
-        let table = rewriter.paths(of: id, where: pushed)
-      else { continue }
-      added += Set(table.indexedConditions.map(\.source)).sorted().map { table.conjuncts[$0] }
-    }
-    guard !added.isEmpty else { return query }
-    select.condition = .all((select.condition?.conjuncts ?? []) + added)
-    return query.with(select)
+    let optimizer = Optimizer(rewriter: rewriter(), facts: facts)
+    if !getsKeys { query = optimizer.run(.indexes, on: query) }
+    return with(optimizer.rewriter.rangeTable).shardWriter(for: &query, tables: tables)
   }
 
   private func shardWriter(for query: inout Query, tables: [Int]) -> SQLWriter {
@@ -105,16 +73,7 @@ struct ShardQueries {
     for query: inout Query, at place: SQLWriter.Place, tables: [Int: SQLWriter.TableName], usedColumns: [Int: Set<Int>]
   ) -> SQLWriter {
     let (rewriter, isLocal) = (self.rewriter(), place == .compute)
-    if rules.contains(.splitFullJoins), rangeTable.entries.count > 1 {
-      let split = SplitFullJoins(rewriter, usedColumns: usedColumns, isLocal: isLocal)
-      query = rewriter.rewrite(query) { query, _ in split.apply(to: query) }
-    }
-    if rules.contains(.orderJoins), !isLocal, tables.count > 1 {
-      query = rewriter.rewrite(query) { query, _ in OrderLookups.apply(to: query, rewriter) }
-    }
-    if rules.contains(.orderJoins), let rule = OrderSubqueries(of: query, rewriter.rangeTable) {
-      query = rewriter.rewrite(query) { query, _ in rule.apply(to: query) }
-    }
+    query = Optimizer(rewriter: rewriter, facts: facts).run(isLocal ? .computeSQL : .shardSQL, on: query)
     var writer = SQLWriter(rangeTable: rewriter.rangeTable, place: place, tables: tables)
     writer.fusesArithmetic = rules.contains(.fuseArithmetic)
     let unindexed = UnindexedLookups(rangeTable: rewriter.rangeTable, image: image, query: query, isLocal: isLocal)

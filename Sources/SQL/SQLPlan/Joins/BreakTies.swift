@@ -15,7 +15,7 @@ struct BreakTies {
   let isRepeatable: Bool
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
-  func apply(to given: Query) -> Query {
+  func apply(to given: Query) -> Query? {
     let root = isRepeatable ? orderingGroups(of: given) ?? given : given
     let stops = EarlyStops(rewriter: rewriter, predicates: predicates)
     guard case let limited = stops.queriesUnderLimit(in: root), !limited.isEmpty else { return root }
@@ -137,7 +137,7 @@ struct BreakTies {
     let copy = Rewriter(
       rangeTable: rangeTable, image: rewriter.image, rules: rewriter.rules, paths: rewriter.pathPlanner)
     return copy.rules.contains(.splitAggregates)
-      && SplitAggregates(rewriter: copy, spelling: nil).apply(to: query) != nil
+      && SplitAggregates(rewriter: copy).apply(to: query) != nil
   }
 
   private func sorting(_ query: Query, by values: [TypedExpression]) -> Query {
@@ -289,6 +289,18 @@ struct BreakTies {
   }
 
   private static func isColumn(_ value: TypedExpression) -> Bool { if case .column = value { true } else { false } }
+}
+
+extension BreakTies: RewriteRule {
+  static let scope = RuleScope.root
+
+  init?(_ context: RuleContext) {
+    let facts = context.facts
+    guard facts.parts.hasLimit, !facts.parts.tables.isEmpty, !facts.identifiesRows else { return nil }
+    self.init(
+      rewriter: context.rewriter, predicates: facts.collector.predicates, shared: facts.collector.shared,
+      joins: facts.isMySQL ? facts.joinOrders : nil, isRepeatable: facts.isRepeatable)
+  }
 }
 
 extension Select {

@@ -25,12 +25,12 @@ struct JoinLinks {
 
   init(rangeTable: RangeTable, query: Query, filters: [PredicateCollector.Filter]) {
     self.rangeTable = rangeTable
-    var (queries, uses) = ([Int: Query](), [Int: Int]())
-    var walker = QueryWalker(rangeTable: rangeTable)
-    walker.onQuery = { for table in $0.commonTables where !table.isRecursive { queries[table.id] = table.query } }
+    var (walker, uses) = (QueryWalker(rangeTable: rangeTable), [Int: Int]())
     walker.onRelation = { if case .commonTable(let id) = rangeTable[$0].source { uses[id, default: 0] += 1 } }
     walker.walk(query)
-    for (id, query) in queries { commonTables[id] = (query, uses[id] ?? 0) }
+    for (id, table) in query.allCommonTables(rangeTable) where !table.isRecursive {
+      commonTables[id] = (table.query, uses[id] ?? 0)
+    }
     for filter in filters { collect(filter.condition, filter.relations) }
     // What narrows a column also narrows those that it narrows.
     var next = 0

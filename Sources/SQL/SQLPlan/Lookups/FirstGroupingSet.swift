@@ -3,8 +3,6 @@ import SQLTypes
 /// Unsorted grouping sets begin with their first set. That set can have pages, so it stands in for the whole. A dry run that reads
 /// beyond it has read all matching rows. It fails, and the ordinary plan takes over.
 struct FirstGroupingSet {
-  private static let maximumCopies = 16
-
   let rewriter: Rewriter
   let predicates: [Int: [TypedExpression]]
   /// See `MergeSubqueries`.
@@ -21,32 +19,6 @@ struct FirstGroupingSet {
       }
       return nil
     }
-  }
-
-  /// A condition such as `HAVING key IS NULL` may leave few rows of the first set, and many of the next.
-  /// Each set then gets relations of its own, with their own conditions and pages.
-  static func separatingSets(of query: Query, _ rewriter: Rewriter) {
-    guard query.limit != nil, query.orderBy.isEmpty, case .select(let select) = query.body,
-      let condition = select.condition,
-      let id = query.ownRelations.first, rewriter.rangeTable[id].name == GroupingSets.name,
-      case .subquery(let sets) = rewriter.rangeTable[id].source, rewriter.readsPieces(sets),
-      testsKeys(condition, of: sets, id), rewriter.rangeTable.canCopy(sets)
-    else { return }
-    var rangeTable = rewriter.rangeTable
-    func separate(_ part: Query) -> Query {
-      if case .select = part.body { rangeTable.copy(part) } else { part.mapParts(separate) }
-    }
-    let union = separate(sets)
-    rangeTable.replace(id, .subquery(union))
-    if rangeTable.entries.count - rewriter.rangeTable.entries.count <= maximumCopies {
-      rewriter.rangeTable = rangeTable
-    }
-  }
-
-  private static func testsKeys(_ condition: TypedExpression, of sets: Query, _ id: Int) -> Bool {
-    if case .setOperation(_, _, let left, _) = sets.body { return testsKeys(condition, of: left, id) }
-    guard case .select(let set) = sets.body else { return false }
-    return condition.conjuncts.contains { $0.isPushable && !$0.substituting(id, set.targets).hasAggregate }
   }
 
   /// The union of grouping sets that the query reads, and its first set. nil unless that set can have pages.

@@ -354,8 +354,8 @@ struct LookupPlanner {
         order: order, keepsTies: paging.keepsTies, isInnerLoop: paging.isInnerLoop, boundary: paging.boundary?.owner)
     }
     let own = ShardQueries(
-      rangeTable: shards.rangeTable, image: shards.image, rules: shards.rules, predicates: [id: conditions],
-      planned: [id], paths: shards.paths)
+      rangeTable: shards.rangeTable, image: shards.image, predicates: [id: conditions], planned: [id],
+      facts: shards.facts)
     func template(_ conditions: [TypedExpression], _ order: [SortKey]) throws(SQLError) -> SQLTemplate {
       var query = Query(Select(targets: targets, from: [.relation(id)], condition: .all(conditions)))
       query.orderBy = order

@@ -2,7 +2,7 @@ import SQLTypes
 
 /// In MySQL's dialect, a column outside of GROUP BY and aggregates comes from the group's first row.
 struct FirstRows {
-  /// See `besideExtremes`.
+  /// See `apply`.
   static var marker: TypedExpression.AggregateCall {
     .init(
       signature: .extreme("min", of: .bool), arguments: [.constant(.boolean(true), .bool)], isStar: false,
@@ -13,7 +13,7 @@ struct FirstRows {
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   /// SQLite takes such columns from the row that decides the query's last MIN or MAX. So this adds a MIN that the first row decides.
-  func besideExtremes(_ query: Query) -> Query? {
+  func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body, select.hasAggregates,
       query.ownExpressions.flatMap(\.aggregates).contains(where: { ["min", "max"].contains($0.signature.name) }),
       areShown(query, select) || showsSpelling(query, select)
@@ -75,5 +75,12 @@ struct FirstRows {
       }
     }
     return fixed
+  }
+}
+
+extension FirstRows: RewriteRule {
+  init?(_ context: RuleContext) {
+    guard context.facts.rangeTable.hasMySQLExtremes else { return nil }
+    self.init(rewriter: context.rewriter)
   }
 }

@@ -21,7 +21,7 @@ struct JoinOrders {
       }
       let isShown = select.isGrouped ? hasList : query.limit != nil || returned.contains(query)
       let bySizes =
-        (query == root ? OrderJoins(shards: shards).apply(to: query) : nil) ?? OrderLookups.apply(to: query, rewriter)
+        (query == root ? OrderJoins(shards: shards).apply(to: query) : nil) ?? OrderLookups(rewriter: rewriter).apply(to: query)
       if let bySizes {
         orders[Set(query.ownRelations)] = bySizes.ownRelations
       } else if isShown, case let costs = JoinCosts(select, joining: query.ownRelations, shards),
@@ -51,6 +51,13 @@ struct JoinOrders {
     select.from = [FromNode(joining: order, left: left)]
     (select.condition, select.isOrdered) = (.all(inner), true)
     return query.with(select)
+  }
+}
+
+extension JoinOrders: RewriteRule {
+  init?(_ context: RuleContext) {
+    guard context.facts.isMySQL, context.facts.parts.tables.count > 1 else { return nil }
+    self = context.facts.joinOrders
   }
 }
 

@@ -20,7 +20,7 @@ struct KeepScanOrder {
   private var rangeTable: RangeTable { rewriter.rangeTable }
   var firstRows: FirstRows { FirstRows(rewriter: rewriter) }
 
-  func apply(to root: Query) -> Query {
+  func apply(to root: Query) -> Query? {
     // SQLite cannot sort the terms of a recursion.
     var (walker, recursive) = (QueryWalker(rangeTable: rangeTable), Set<Query>())
     walker.onQuery = {
@@ -289,5 +289,35 @@ struct KeepScanOrder {
         id, unread: [id], after: sorted)
     }
     return mergesPartitions(of: id, scan) ? own : PartitionOrder.key(of: id, rewriter).map { [$0] + own }
+  }
+}
+
+extension KeepScanOrder: RewriteRule {
+  static let scope = RuleScope.root
+
+  init?(_ context: RuleContext) {
+    let facts = context.facts
+    guard facts.isMySQL else { return nil }
+    let (query, parts) = (facts.query, facts.parts)
+    // The compute node draws the values of `RAND(seed)`, and its copy of a table has no index for ORDER BY to follow.
+    let draws = !query.orderBy.isEmpty && query.ownExpressions.contains(where: \.drawsFromSeries)
+    let hasPartitions = facts.readsTable { $0.partitioning != nil }
+    let joinsSubquery = !context.isFallback && parts.tables.count > 1 && !parts.subqueries.isEmpty
+    guard facts.keepsScanOrder || draws || hasPartitions || joinsSubquery else { return nil }
+    self.init(
+      rewriter: context.rewriter, joins: facts.joinOrders, usedColumns: parts.usedColumns,
+      shared: facts.collector.shared, sortsAll: draws, mergesPartitions: hasPartitions && parts.hasLimit,
+      ordersPartitions: hasPartitions && Self.mayOrderPartitions(facts))
+  }
+
+  /// Under LIMIT, only a merge can follow `PartitionOrder` and still stop early.
+  private static func mayOrderPartitions(_ facts: QueryFacts) -> Bool {
+    let (query, parts) = (facts.query, facts.parts)
+    guard !facts.identifiesRows else { return false }
+    guard parts.hasLimit else { return true }
+    guard !facts.hasSubqueries, !parts.mustStayLocal, !parts.isVolatile, case .select(let select) = query.body else {
+      return false
+    }
+    return query.allowsPrefix && SharedValues(select, query) == nil
   }
 }

@@ -42,3 +42,10 @@ struct ScanJoinsByKey {
     return branches.allSatisfy { !$0.ownRelations.isEmpty && $0.ownExpressions.allSatisfy(\.isPushable) }
   }
 }
+
+extension ScanJoinsByKey: RewriteRule {
+  init?(_ context: RuleContext) {
+    guard context.facts.isMySQL, context.facts.parts.tables.count > 1 else { return nil }
+    self.init(rewriter: context.rewriter, usedColumns: context.facts.parts.usedColumns)
+  }
+}

@@ -2,7 +2,7 @@
 struct SortGroups {
   let rewriter: Rewriter
 
-  func apply(to root: Query) -> Query {
+  func apply(to root: Query) -> Query? {
     rewriter.rewrite(root) { query, isRoot in
       guard isRoot || query.limit != nil else { return nil }
       return rewriter.rewriteReturned(by: query) { sorted($0, isSubquery: $0 != query) }
@@ -29,6 +29,15 @@ struct SortGroups {
       let parts = index.parts.filter { columns.contains($0.column - 1) }
       return parts.contains(where: \.isDescending) || !columns.starts(with: parts.map { $0.column - 1 })
     }
+  }
+}
+
+extension SortGroups: RewriteRule {
+  static let scope = RuleScope.root
+
+  init?(_ context: RuleContext) {
+    guard context.facts.isMySQL else { return nil }
+    self.init(rewriter: context.rewriter)
   }
 }
 

@@ -12,14 +12,12 @@ final class RowPlaces {
   private let rewriter: Rewriter
   private let givenRelations: [String: [OutputColumn]]
   /// The entries of WITH, with their hidden columns.
-  private var commonTables: [Int: Query] = [:]
+  private var commonTables: [Int: Query]
 
   private init(_ query: Query, _ rangeTable: RangeTable, _ planner: Planner) {
     rewriter = Rewriter(rangeTable: rangeTable, image: planner.image, rules: [], paths: PathPlanner(planner))
     givenRelations = planner.givenRelations
-    var walker = QueryWalker(rangeTable: rangeTable)
-    walker.onQuery = { for table in $0.commonTables { self.commonTables[table.id] = table.query } }
-    walker.walk(query)
+    commonTables = query.allCommonTables(rangeTable).mapValues(\.query)
   }
 
   static func comparingKeys(in query: Query, _ rangeTable: inout RangeTable, _ planner: Planner) -> Query {

@@ -19,6 +19,10 @@ package final class PathPlanner {
   convenience init(_ planner: Planner) { self.init(planner, rules: planner.session.rules) }
 
   var image: Image { planner.image }
+  var functions: FunctionCatalog { planner.functions }
+
+  /// Analyses the expressions that a table's indexes store as text.
+  func expressions(of table: TableDefinition) -> TableExpressions { TableExpressions(table, planner) }
 
   /// nil unless the relation is a table.
   func table(_ id: Int, _ rangeTable: RangeTable) -> IndexedTable? {

@@ -66,6 +66,6 @@ extension Query {
       return nil
     }
     let order = limit == nil && offset == nil ? [] : orderBy.map(\.expression)
-    return select.from.flatMap(\.conditions) + [select.condition, select.having].compactMap { $0 } + order
+    return select.conditions + [select.having].compactMap(\.self) + order
   }
 }

@@ -116,7 +116,7 @@ struct FrozenReadFinder {
     var scan = Scan(targets: select.targets, sortKey: query.orderBy.first?.expression, groupKey: select.groupBy.first)
     var pending = [select]
     while let next = pending.popLast() {
-      scan.tests += (next.from.flatMap(\.conditions) + [next.condition].compactMap(\.self)).flatMap(\.conjuncts)
+      scan.tests += next.conditions.flatMap(\.conjuncts)
       scan.outerTests += next.from.filter { !$0.nullableRelations.isEmpty }.flatMap(\.conditions).flatMap(\.conjuncts)
       scan.nullable += next.from.flatMap(\.nullableRelations)
       for id in next.from.flatMap(\.relations) {
@@ -237,7 +237,7 @@ struct FrozenReadFinder {
     var walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onQuery = { query in
       guard case .select(let select) = query.body else { return }
-      let tests = select.from.flatMap(\.conditions) + [select.condition, select.having].compactMap(\.self)
+      let tests = select.conditions + [select.having].compactMap(\.self)
       for call in tests.flatMap(calls) { note(call) }
     }
     walker.walk(query)

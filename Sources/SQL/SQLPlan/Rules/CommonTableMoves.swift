@@ -55,7 +55,7 @@ struct CommonTableMoves {
     return result
   }
 
-  /// Moves a LIMIT or OFFSET with a subquery or a volatile call into WITH, so that all its copies have one value.
+  /// Moves a LIMIT or OFFSET with a subquery or a volatile call into WITH.
   func storingCounts(in root: Query, where isCopied: (Query) -> Bool) -> Query {
     var lastID: Int?
     return rewriter.rewrite(root) { query, _ in

@@ -2,19 +2,30 @@ import SQLTypes
 
 /// Leaves out the branches of a UNION ALL whose NULL columns fail a condition on it, such as the grouping sets that HAVING excludes.
 /// One shard's SQLite skips them by itself, but the compute node would fetch their tables.
-struct DropBranches {
-  let rewriter: Rewriter
-  /// See `MergeSubqueries`.
-  let shared: Set<Int>
+struct DropBranches: RewriteRule {
+  static let settings: [Rule] = [.pushConditions]
 
-  func apply(to query: Query) {
-    guard case .select(let select) = query.body, let condition = select.condition else { return }
+  private let rewriter: Rewriter
+  /// See `MergeSubqueries`.
+  private let shared: Set<Int>
+
+  init?(_ context: RuleContext) {
+    let parts = context.facts.parts
+    guard !parts.subqueries.isEmpty, !parts.tables.isEmpty, !parts.isVolatile, !context.facts.identifiesRows else {
+      return nil
+    }
+    (rewriter, shared) = (context.rewriter, context.facts.collector.shared)
+  }
+
+  func apply(to query: Query) -> Query? {
+    guard case .select(let select) = query.body, let condition = select.condition else { return nil }
     for id in query.ownRelations where !shared.contains(id) {
       guard case .subquery(let union) = rewriter.rangeTable[id].source, case .setOperation = union.body,
         select.from.filterable.contains(id), let rest = Self.remaining(union, as: id, where: condition)
       else { continue }
       rewriter.rangeTable.replace(id, .subquery(rest))
     }
+    return nil
   }
 
   /// nil if no branch remains.

@@ -1,19 +1,23 @@
 /// `a AND b OR a AND c` becomes `a AND (b OR c)`, so that `a` can join or filter by itself.
-enum FactorOr {
-  static func apply(to query: Query) -> Query? {
+struct FactorOr: RewriteRule {
+  static let settings: [Rule] = [.factorOr]
+
+  init(_ context: RuleContext) {}
+
+  func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body else { return nil }
     select.condition = select.condition.map(factored)
     select.from = select.from.map { $0.mapConditions { condition, _ in factored(condition) } }
     return query.with(select)
   }
 
-  private static func factored(_ condition: TypedExpression) -> TypedExpression {
+  private func factored(_ condition: TypedExpression) -> TypedExpression {
     let conjuncts = condition.conjuncts
     let factors = conjuncts.flatMap(factors)
     return factors == conjuncts ? condition : .all(factors) ?? condition
   }
 
-  private static func factors(_ conjunct: TypedExpression) -> [TypedExpression] {
+  private func factors(_ conjunct: TypedExpression) -> [TypedExpression] {
     guard case .or(let items) = conjunct, items.count > 1, !conjunct.isVolatile else { return [conjunct] }
     let branches = items.map(\.conjuncts)
     let common = branches[0].filter { part in branches.dropFirst().allSatisfy { $0.contains(part) } }

@@ -3,12 +3,15 @@ import SQLTypes
 /// Of a join that shards cannot run as a whole, the tables that lie together partition by partition become an island.
 ///
 /// Not if another table has a condition. Its keys then narrow these tables one after another, which is several times faster.
-struct GroupJoins {
-  let rewriter: Rewriter
-  /// See `PredicateCollector.shared`.
-  let shared: Set<Int>
+struct GroupJoins: RewriteRule {
+  static let settings: [Rule] = [.groupJoins]
 
+  private let rewriter: Rewriter
+  /// See `PredicateCollector.shared`.
+  private let shared: Set<Int>
   private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  init(_ context: RuleContext) { (rewriter, shared) = (context.rewriter, context.facts.collector.shared) }
 
   func apply(to query: Query) -> Query? {
     // With LIMIT, fetching the first rows of one table is better.

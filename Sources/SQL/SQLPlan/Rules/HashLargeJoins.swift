@@ -23,20 +23,23 @@ enum HashLargeJoins {
 
   /// The tables of the joins that are grouped once for the whole query.
   private static func groupedTables(in root: Query, _ rangeTable: RangeTable) -> Set<Int> {
-    var (walker, queries, byCommonTable) = (QueryWalker(rangeTable: rangeTable), [Query](), [Int: Set<Int>]())
+    let commonTables = root.allCommonTables(rangeTable)
     func tables(of query: Query) -> Set<Int> {
       var (walker, found) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+      var (pending, entered) = ([query], Set<Int>())
       walker.onRelation = { id in
         if case .table = rangeTable[id].source { found.insert(id) }
-        if case .commonTable(let common) = rangeTable[id].source { found.formUnion(byCommonTable[common] ?? []) }
+        if case .commonTable(let common) = rangeTable[id].source, let table = commonTables[common],
+          entered.insert(common).inserted
+        {
+          pending.append(table.query)
+        }
       }
-      walker.walk(query)
+      while let next = pending.popLast() { walker.walk(next) }
       return found
     }
-    walker.onQuery = { query in
-      for table in query.commonTables { byCommonTable[table.id] = tables(of: table.query) }
-      if case .select(let select) = query.body, select.isGrouped { queries.append(query) }
-    }
+    var (walker, queries) = (QueryWalker(rangeTable: rangeTable), [Query]())
+    walker.onQuery = { if case .select(let select) = $0.body, select.isGrouped { queries.append($0) } }
     walker.walk(root)
     let once = queries.filter { QueryWalker.outerRelations(of: $0, rangeTable).isEmpty }
     return Set(once.map(tables).filter { $0.count > 1 }.joined())

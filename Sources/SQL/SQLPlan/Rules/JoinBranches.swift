@@ -5,29 +5,37 @@ import SQLTypes
 /// A condition that shards cannot apply, such as EXISTS, moves into the branches in the same way.
 ///
 /// In MySQL's dialect it also applies to large unsplit tables, so that a split does not change the order of the rows.
-struct JoinBranches {
+struct JoinBranches: RewriteRule {
+  static let settings: [Rule] = [.splitLimit, .lookUpRows]
+  static let scope = RuleScope.root
   /// Each branch reads the joined tables again.
   private static let maximumBranches = 16
 
-  let rewriter: Rewriter
-  let root: Query
-  let keepsOrder: Bool
+  private let rewriter: Rewriter
+  private var root: Query
+  private let keepsOrder: Bool
 
-  static func apply(to root: Query, _ rewriter: Rewriter, keepsOrder: Bool) -> Query {
+  init?(_ context: RuleContext) {
+    guard context.facts.rangeTable.entries.count > 3 else { return nil }
+    (rewriter, root, keepsOrder) = (context.rewriter, context.root, context.facts.isMySQL)
+  }
+
+  func apply(to root: Query) -> Query? {
     let original = rewriter.rangeTable
     let inlines = root.limit != nil && !root.commonTables.isEmpty && rewriter.rules.contains(.mergeSubqueries)
     var isChanged = false
     var query = inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root
-    if rewriter.rangeTable.entries.contains(where: { union(in: $0, rewriter, orLarge: keepsOrder) != nil }) {
+    if rewriter.rangeTable.entries.contains(where: { Self.union(in: $0, rewriter, orLarge: keepsOrder) != nil }) {
       if rewriter.rules.contains(.mergeSubqueries) {
         let shared = PredicateCollector(rangeTable: rewriter.rangeTable, query: query, rules: []).shared
         query = rewriter.rewrite(query) { query, _ in
-          MergeSubqueries(rewriter: rewriter, shared: shared).apply(to: query)
+          MergeSubqueries(rewriter: rewriter, shared: shared).merging(into: query)
         }
       }
-      let rule = JoinBranches(rewriter: rewriter, root: query, keepsOrder: keepsOrder)
+      var rule = self
+      rule.root = query
       query = rewriter.rewrite(query) { query, _ in
-        let result = rule.apply(to: query) ?? rule.breakingTies(of: query)
+        let result = rule.joiningBranches(of: query) ?? rule.breakingTies(of: query)
         if result != nil { isChanged = true }
         return result
       }
@@ -35,7 +43,7 @@ struct JoinBranches {
     if isChanged { return query }
     // The query stays as it was written.
     rewriter.rangeTable = original
-    return root
+    return nil
   }
 
   /// The entry's query, if that is a UNION ALL over a split table, or optionally over large ones.
@@ -55,7 +63,7 @@ struct JoinBranches {
       > Double(FetchSchedule.fewRows)
   }
 
-  private func apply(to query: Query) -> Query? {
+  private func joiningBranches(of query: Query) -> Query? {
     guard query.limit != nil || showsBranches(query), case .select(let select) = query.body,
       query.ownRelations.count > 1 || select.condition?.isPushable == false,
       let id = leadingRelation(query, select), select.from.filterable.contains(id),
@@ -150,7 +158,7 @@ struct JoinBranches {
     return branches.map { branch in
       let copy = rewriter.rangeTable.copy(join)
       rewriter.rangeTable.replace(copy.ownRelations[place], .subquery(branch))
-      return keepsOrder ? MergeSubqueries(rewriter: rewriter, shared: []).apply(to: copy) ?? copy : copy
+      return keepsOrder ? MergeSubqueries(rewriter: rewriter, shared: []).merging(into: copy) ?? copy : copy
     }
   }
 }

@@ -2,22 +2,30 @@ import SQLTypes
 
 /// A subquery over one table that is tied to the outer row by equalities becomes a left join with that table's groups (Kim, On
 /// Optimizing an SQL-like Nested Query, 1982). Each group is then computed once instead of once for each outer row.
-struct JoinSubqueries {
-  enum Purpose {
+struct JoinSubqueries: RewriteRule {
+  private enum Purpose {
     /// On a shard: aggregates, if outer rows ask for the same groups again and again.
     case aggregates
     /// On the compute node: EXISTS, if that spares it many rows. `SplitAggregates` does the same for aggregates.
     case existence
   }
 
+  static let settings: [Rule] = [.joinSubqueries]
   /// These cannot fail for a group that no outer row asks for.
   private static let safeAggregates: Set = ["count", "sum", "avg", "min", "max"]
 
-  let rewriter: Rewriter
-  let estimates: QueryEstimates
-  let purpose: Purpose
-  /// See `PredicateCollector.shared`.
-  let shared: Set<Int>
+  private let context: RuleContext
+  private var rewriter: Rewriter { context.rewriter }
+  private var purpose: Purpose { context.stage == .oneShard ? .aggregates : .existence }
+  private var shared: Set<Int> { context.facts.collector.shared }
+
+  init?(_ context: RuleContext) {
+    // A query that locks should read no more than it must.
+    guard context.facts.hasSubqueries, context.facts.parts.tables.count > 1, !context.facts.identifiesRows else {
+      return nil
+    }
+    self.context = context
+  }
 
   func apply(to given: Query) -> Query? {
     guard case .select(let select) = given.body, !select.from.isEmpty, shared.isDisjoint(with: given.ownRelations),
@@ -28,7 +36,8 @@ struct JoinSubqueries {
       expression.visit(intoQueries: false) { if case .subquery(let subquery) = $0 { subqueries.append(subquery) } }
     }
     guard !subqueries.isEmpty, purpose == .aggregates || rewriter.colocation(of: given) == nil else { return nil }
-    return subqueries.withoutRepeats.reduce(given) { join($1, into: $0) ?? $0 }
+    let joined = subqueries.withoutRepeats.reduce(given) { join($1, into: $0) ?? $0 }
+    return joined == given ? nil : rewriter.reducingOuterJoins(of: joined)
   }
 
   private func join(_ subquery: TypedSubquery, into query: Query) -> Query? {
@@ -113,6 +122,6 @@ struct JoinSubqueries {
     let rows = Select(
       targets: [], from: outer.from, condition: .all((outer.condition?.conjuncts ?? []).filter { !$0.hasSubquery }))
     return isKnown && (query.limit == nil || outer.isGrouped)
-      && estimates.estimate(Query(rows)).rows >= 2 * groups.reduce(1, *)
+      && QueryEstimates(shards: context.shards).estimate(Query(rows)).rows >= 2 * groups.reduce(1, *)
   }
 }

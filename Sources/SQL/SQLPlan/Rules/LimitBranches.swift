@@ -90,6 +90,15 @@ struct LimitBranches {
   }
 }
 
+extension LimitBranches: RewriteRule {
+  static let settings: [Rule] = [.splitLimit]
+
+  init?(_ context: RuleContext) {
+    guard context.facts.parts.tables.count > 1 else { return nil }
+    self.init(rewriter: context.rewriter, shared: context.facts.collector.shared)
+  }
+}
+
 extension Query {
   /// nil unless it is a constant or a parameter.
   var limitPlusOffset: TypedExpression? {

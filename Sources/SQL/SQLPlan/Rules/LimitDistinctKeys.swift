@@ -1,9 +1,13 @@
 import SQLTypes
 
 /// `DISTINCT ON (key) … ORDER BY key … LIMIT n` needs only the rows of the first n keys, which an index on the key finds.
-struct LimitDistinctKeys {
-  let rewriter: Rewriter
+struct LimitDistinctKeys: RewriteRule {
+  static let settings: [Rule] = [.splitLimit]
+
+  private let rewriter: Rewriter
   private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  init(_ context: RuleContext) { rewriter = context.rewriter }
 
   func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body, case .on(let keys) = select.distinct, let first = query.orderBy.first,

@@ -5,10 +5,13 @@ import SQLTypes
 /// SQLite's indexes have NULL first and PostgreSQL's last. SQLite makes up for that only in the first key that varies, and would
 /// sort all rows of that key's value. But the first n rows are among the first n by that key alone, and the first n of those
 /// that share the value of row n + 1. For these, the next key is the first that varies.
-struct LimitNullableKeys {
+struct LimitNullableKeys: RewriteRule {
+  static let settings: [Rule] = [.splitLimit]
   private static let maximumKeys = 4
 
-  let rewriter: Rewriter
+  private let rewriter: Rewriter
+
+  init(_ context: RuleContext) { rewriter = context.rewriter }
 
   func apply(to query: Query) -> Query? {
     let counts = [query.limit, query.offset].compactMap(\.self)

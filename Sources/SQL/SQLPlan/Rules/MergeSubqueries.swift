@@ -5,7 +5,13 @@ struct MergeSubqueries {
   /// Entries that several SELECTs read, as those of grouping sets. Changing one for each would change it twice.
   let shared: Set<Int>
 
-  func apply(to given: Query) -> Query? {
+  func apply(to root: Query) -> Query? {
+    rewriter.rewrite(CommonTableMoves(rewriter: rewriter).inlining(in: root)) { query, _ in
+      merging(into: query).map(rewriter.reducingOuterJoins)
+    }
+  }
+
+  func merging(into given: Query) -> Query? {
     guard shared.isDisjoint(with: given.ownRelations) else { return nil }
     var query = given
     while let merged = query.ownRelations.lazy.compactMap({ merge($0, into: query) ?? mergeLeftJoined($0, into: query) }
@@ -102,5 +108,19 @@ struct MergeSubqueries {
     case .table, .subquery: !rewriter.rangeTable[id].isLateral
     default: false
     }
+  }
+}
+
+extension MergeSubqueries: RewriteRule {
+  static let settings: [Rule] = [.mergeSubqueries]
+  static let scope = RuleScope.root
+
+  init?(_ context: RuleContext) {
+    let facts = context.facts
+    guard !facts.parts.subqueries.isEmpty || facts.parts.hasSingleRows || !facts.query.commonTables.isEmpty,
+      // One shard's SQLite would merge them too, but only after their access paths are chosen.
+      context.stage != .oneShard || !facts.isMySQL && !facts.identifiesRows
+    else { return nil }
+    self.init(rewriter: context.rewriter, shared: facts.collector.shared)
   }
 }

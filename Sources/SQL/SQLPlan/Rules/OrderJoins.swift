@@ -70,3 +70,13 @@ struct OrderJoins {
     return (order, cost)
   }
 }
+
+extension OrderJoins: RewriteRule {
+  static let settings: [Rule] = [.orderJoins]
+  static let scope = RuleScope.root
+
+  init?(_ context: RuleContext) {
+    guard context.facts.parts.tables.count > 1 else { return nil }
+    self.init(shards: context.shards)
+  }
+}

@@ -6,8 +6,32 @@ import SQLTypes
 /// of a tenant, and in a subquery it does so for each outer row. Joins without such an index are left to it.
 struct OrderLookups {
   /// Whatever SQLite would have chosen, reading so many rows cannot be much slower.
-  private static let fewRows = 1000.0
+  fileprivate static let fewRows = 1000.0
 
+  let rewriter: Rewriter
+
+  func apply(to query: Query) -> Query? {
+    guard let join = InnerJoin(query, rewriter.rangeTable, rewriter.image) else { return nil }
+    let lookups = IndexLookups(join)
+    guard lookups.hasCoarsePrefix,
+      let best = query.ownRelations.compactMap(lookups.order).min(by: { $0.rowsRead < $1.rowsRead }),
+      best.rowsRead <= Self.fewRows
+    else { return nil }
+    return query.with(join.ordered(best.order))
+  }
+}
+
+extension OrderLookups: RewriteRule {
+  static let settings: [Rule] = [.orderJoins]
+
+  init?(_ context: RuleContext) {
+    guard context.facts.parts.tables.count > 1 else { return nil }
+    self.init(rewriter: context.rewriter)
+  }
+}
+
+/// The searches by which a join's equalities lead from table to table.
+private struct IndexLookups {
   /// A column that equals a value made of constants, outer rows and these tables of the join.
   private struct Key {
     var (table, column): (Int, Int)
@@ -17,17 +41,7 @@ struct OrderLookups {
   private let join: InnerJoin
   private let keys: [Key]
 
-  static func apply(to query: Query, _ rewriter: Rewriter) -> Query? {
-    guard let join = InnerJoin(query, rewriter.rangeTable, rewriter.image) else { return nil }
-    let lookups = OrderLookups(join)
-    guard lookups.hasCoarsePrefix,
-      let best = query.ownRelations.compactMap(lookups.order).min(by: { $0.rowsRead < $1.rowsRead }),
-      best.rowsRead <= fewRows
-    else { return nil }
-    return query.with(join.ordered(best.order))
-  }
-
-  private init(_ join: InnerJoin) {
+  init(_ join: InnerJoin) {
     var keys: [Key] = []
     for case .call(let call) in join.conjuncts where call.signature.isNativeEquality {
       for (side, other) in zip(call.arguments, call.arguments.reversed()) where !other.hasSubquery && !other.isVolatile
@@ -42,9 +56,9 @@ struct OrderLookups {
   }
 
   /// Whether a key is the first of several columns of an index, and has many rows for each value.
-  private var hasCoarsePrefix: Bool {
+  var hasCoarsePrefix: Bool {
     keys.contains { key in
-      guard let table = join.tables[key.table], table.rows / table.distinctValues(key.column) > Self.fewRows else {
+      guard let table = join.tables[key.table], table.rows / table.distinctValues(key.column) > OrderLookups.fewRows else {
         return false
       }
       return table.indexes.contains { $0.parts.count > 1 && $0.parts[0].column - 1 == key.column }
@@ -52,7 +66,7 @@ struct OrderLookups {
   }
 
   /// Adds the table with the fewest rows to read until all are joined. nil if no index leads to one.
-  private func order(from first: Int) -> (order: [Int], rowsRead: Double)? {
+  func order(from first: Int) -> (order: [Int], rowsRead: Double)? {
     var (order, rows, rowsRead) = ([Int](), 1.0, 0.0)
     while order.count < join.tables.count {
       let open = order.isEmpty ? [first] : join.tables.keys.filter { !order.contains($0) }.sorted()

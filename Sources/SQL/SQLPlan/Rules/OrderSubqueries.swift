@@ -2,23 +2,16 @@
 ///
 /// SQLite expects the same number of rows from any index that it builds, even one on columns that are only compared with constants.
 /// So it may form a product first.
-struct OrderSubqueries {
-  private let rangeTable: RangeTable
-  private var commonTables: [Int: Query] = [:]
+struct OrderSubqueries: RewriteRule {
+  static let settings: [Rule] = [.orderJoins]
 
-  /// nil if the query has no such join.
-  init?(of root: Query, _ rangeTable: RangeTable) {
-    guard rangeTable.entries.count > 3 else { return nil }
-    var (walker, known, hasJoin) = (QueryWalker(rangeTable: rangeTable), [Int: Query](), false)
-    walker.onQuery = {
-      for table in $0.commonTables where !table.isRecursive { known[table.id] = table.query }
-      if $0.ownRelations.count(where: { if case .table = rangeTable[$0].source { false } else { true } }) > 2 {
-        hasJoin = true
-      }
-    }
-    walker.walk(root)
-    guard hasJoin else { return nil }
-    (self.rangeTable, commonTables) = (rangeTable, known)
+  private let rewriter: Rewriter
+  private let commonTables: [Int: CommonTableQuery]
+  private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  init?(_ context: RuleContext) {
+    guard context.facts.hasSubqueries, context.rewriter.rangeTable.entries.count > 3 else { return nil }
+    (rewriter, commonTables) = (context.rewriter, context.root.allCommonTables(context.rewriter.rangeTable))
   }
 
   func apply(to query: Query) -> Query? {
@@ -41,7 +34,7 @@ struct OrderSubqueries {
     let source: Query? =
       switch rangeTable[id].source {
       case .subquery(let query) where !rangeTable[id].isIsland && !rangeTable[id].isLateral: query
-      case .commonTable(let common): commonTables[common]
+      case .commonTable(let common) where commonTables[common]?.isRecursive == false: commonTables[common]?.query
       default: nil
       }
     return source != nil && source?.plainBranches == nil

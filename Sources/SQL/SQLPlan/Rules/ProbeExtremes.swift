@@ -1,14 +1,17 @@
 import SQLTypes
 
 /// `min` and `max` of indexed values become the first rows of their indexes, each in a subquery of its own.
-struct ProbeExtremes {
+struct ProbeExtremes: RewriteRule {
+  static let settings: [Rule] = [.probeExtremes]
   /// The aggregates that compare values as their indexes do.
   private static let implementations: [FunctionImplementation] = ["min", "max"].flatMap {
     [.inline("\($0)($1)"), .sqlite($0), .sqlite("pg_\($0)_numeric"), .sqlite("pg_\($0)_interval")]
   }
 
-  let rewriter: Rewriter
+  private let rewriter: Rewriter
   private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  init(_ context: RuleContext) { rewriter = context.rewriter }
 
   func apply(to query: Query) -> Query? {
     guard case .select(let select) = query.body, select.hasAggregates, select.groupBy.isEmpty, !select.hasWindows,

@@ -1,6 +1,11 @@
 /// A subquery that returns fewer rows than it reads becomes an island, if shards can compute all of it.
-struct PushSubqueries {
-  let rewriter: Rewriter
+struct PushSubqueries: RewriteRule {
+  static let settings: [Rule] = [.pushSubqueries]
+  static let scope = RuleScope.subqueries
+
+  private let rewriter: Rewriter
+
+  init(_ context: RuleContext) { rewriter = context.rewriter }
 
   func apply(to query: Query) -> Query? {
     guard case .select(let select) = query.body, select.isGrouped || select.distinct != .no || query.limit != nil,
@@ -20,6 +25,7 @@ struct PushSubqueries {
       island.columns += Query(wider).columns.dropFirst(select.targets.count)
     }
     let (node, columns) = rewriter.addIsland(island)
+    rewriter.hasPushedQuery = true
     var result = Query(
       body: .select(Select(targets: Array(columns.prefix(select.targets.count)), from: [node])), columns: query.columns,
       outputRelation: -1)

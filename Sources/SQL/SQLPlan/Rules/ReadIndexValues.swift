@@ -2,14 +2,15 @@ import Metadata
 import SQLTypes
 
 /// Lets conditions and ORDER BY read an `IndexValue` from its hidden column. Shards can then run them, and use the index.
-struct ReadIndexValues {
-  let rewriter: Rewriter
-  let planner: Planner
+struct ReadIndexValues: RewriteRule {
+  private let rewriter: Rewriter
 
-  static func applies(to rangeTable: RangeTable) -> Bool {
-    rangeTable.entries.contains {
+  init?(_ context: RuleContext) {
+    let hasValues = context.facts.rangeTable.entries.contains {
       if case .table(let table) = $0.source { !table.valueAttributes.isEmpty } else { false }
     }
+    guard hasValues else { return nil }
+    rewriter = context.rewriter
   }
 
   func apply(to query: Query) -> Query? {
@@ -46,14 +47,14 @@ struct ReadIndexValues {
     let terms = Set(condition?.conjuncts ?? [])
     for id in from.flatMap(\.unpaddedRelations) {
       guard case .table(let table) = rewriter.rangeTable[id].source, !table.valueAttributes.isEmpty else { continue }
-      let stored = TableExpressions(table, planner)
+      let stored = rewriter.pathPlanner.expressions(of: table)
       let row = table.columns.indices.map {
         ($0, TypedExpression.column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type))
       }
       func analyzed(_ text: String) -> TypedExpression? {
         try? stored.key(text).replacingColumns(of: stored.relation, Dictionary(uniqueKeysWithValues: row))
       }
-      for value in planner.image.indexes(of: table.id).computedValues {
+      for value in rewriter.image.indexes(of: table.id).computedValues {
         // A function may have been replaced by one that is inlined. The stored values are not those of its new body.
         guard let key = analyzed(value.expression), key.callsRoutine, !key.relations.isEmpty else { continue }
         if let text = value.condition?.expression {

@@ -42,3 +42,16 @@ struct ReduceOuterJoins {
     }
   }
 }
+
+extension ReduceOuterJoins: RewriteRule {
+  static let settings: [Rule] = [.reduceOuterJoins]
+
+  init(_ context: RuleContext) { self.init(rewriter: context.rewriter) }
+}
+
+extension Rewriter {
+  /// A rule that brings conditions and joins together may let an outer join become an inner one.
+  func reducingOuterJoins(of query: Query) -> Query {
+    rules.contains(.reduceOuterJoins) ? ReduceOuterJoins(rewriter: self).apply(to: query) ?? query : query
+  }
+}

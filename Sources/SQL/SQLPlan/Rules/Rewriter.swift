@@ -7,6 +7,8 @@ final class Rewriter {
   let image: Image
   let rules: Set<Rule>
   let pathPlanner: PathPlanner
+  /// Whether `PushSubqueries` or `SplitLimit` has made an island. The planner then adds a plan without them.
+  var hasPushedQuery = false
 
   init(rangeTable: RangeTable, image: Image, rules: Set<Rule>, paths: PathPlanner) {
     (self.rangeTable, self.image, self.rules, pathPlanner) = (rangeTable, image, rules, paths)

@@ -5,12 +5,26 @@ import SQLTypes
 /// If not all tables can run together, one is grouped below the join, by all its columns that the rest of the query uses. A
 /// group then joins with the same rows as each of its members would (Yan and Larson, Eager Aggregation and Lazy Aggregation,
 /// 1995).
-struct SplitAggregates {
-  let rewriter: Rewriter
-  let spelling: KeepSpelling?
+struct SplitAggregates: RewriteRule {
+  static let settings: [Rule] = [.splitAggregates]
+
+  private let rewriter: Rewriter
+  private let scanOrder: KeepScanOrder?
+  /// That of the query which is being split.
+  private var spelling: KeepSpelling?
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
+  init(_ context: RuleContext) { (rewriter, scanOrder) = (context.rewriter, KeepScanOrder(context)) }
+
+  init(rewriter: Rewriter) { (self.rewriter, scanOrder) = (rewriter, nil) }
+
   func apply(to query: Query) -> Query? {
+    var rule = self
+    rule.spelling = scanOrder.flatMap { KeepSpelling(query, $0) }
+    return rule.splitting(query)
+  }
+
+  private func splitting(_ query: Query) -> Query? {
     guard case .select(var select) = query.body, !select.from.isEmpty, SharedValues(select, query) == nil else {
       return nil
     }
@@ -134,7 +148,7 @@ struct SplitAggregates {
   private func keys(
     of relations: Set<Int>, _ query: Query, _ outer: Select, _ aggregates: [TypedExpression.AggregateCall]
   ) -> (keys: [TypedExpression], carried: [TypedExpression])? {
-    let conditions = outer.from.flatMap(\.conditions) + [outer.condition].compactMap(\.self)
+    let conditions = outer.conditions
     guard !conditions.contains(where: \.isVolatile), !isUsedInSubqueries(relations, query) else { return nil }
     let values = outer.groupBy + aggregates.filter(\.isDistinct).flatMap { TypedExpression.aggregate($0).children }
     var keys = values.filter { !$0.relations.isEmpty && $0.relations.isSubset(of: relations) && $0.isPushable }

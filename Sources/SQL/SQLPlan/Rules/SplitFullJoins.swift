@@ -4,7 +4,8 @@ import SQLTypes
 /// all of it for each row of `a`.
 ///
 /// Both parts name the same relations, under other conditions. So this rule comes last, just before the SQL is written.
-final class SplitFullJoins {
+final class SplitFullJoins: RewriteRule {
+  static let settings: [Rule] = [.splitFullJoins]
   /// Each one doubles the SQL of its sides.
   private static let maximumJoins = 4
 
@@ -12,13 +13,15 @@ final class SplitFullJoins {
 
   private let rewriter: Rewriter
   private let usedColumns: [Int: Set<Int>]
+  /// Whether the compute node runs the query, which finds the rows of its inputs by any columns.
   private let isLocal: Bool
   /// Grouping sets have one join in several SELECTs.
   private var unions: [FromNode: (id: Int, query: Query)] = [:]
 
-  /// - Parameter isLocal: the compute node runs the query, and finds the rows of its inputs by any columns.
-  init(_ rewriter: Rewriter, usedColumns: [Int: Set<Int>], isLocal: Bool) {
-    (self.rewriter, self.usedColumns, self.isLocal) = (rewriter, usedColumns, isLocal)
+  init?(_ context: RuleContext) {
+    guard context.facts.hasRightOrFullJoin else { return nil }
+    (rewriter, isLocal) = (context.rewriter, context.stage == .computeSQL)
+    usedColumns = QueryParts(of: context.root, context.rewriter.rangeTable).usedColumns
   }
 
   func apply(to given: Query) -> Query? {

@@ -1,8 +1,16 @@
 /// Columns of a view or subquery that nothing uses become NULL, so that they are neither computed nor fetched.
-struct TrimColumns {
-  let rewriter: Rewriter
+struct TrimColumns: RewriteRule {
+  static let settings: [Rule] = [.trimColumns]
+  static let scope = RuleScope.root
 
-  func apply(to root: Query) -> Query {
+  private let rewriter: Rewriter
+
+  init?(_ context: RuleContext) {
+    guard context.facts.hasSubqueries else { return nil }
+    rewriter = context.rewriter
+  }
+
+  func apply(to root: Query) -> Query? {
     let query = rewriter.rewrite(root) { query, _ in query.mapExpressions { $0.hasSubquery ? trimmedTests($0) : $0 } }
     // A trimmed subquery may leave columns of those within it unused.
     var isChanged = true

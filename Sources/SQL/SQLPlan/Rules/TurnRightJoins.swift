@@ -1,7 +1,14 @@
 /// `a RIGHT JOIN b` becomes `b LEFT JOIN a`. SQLite makes no index for the right side of a RIGHT JOIN, and would read all of it for
 /// each row of the other.
-struct TurnRightJoins {
-  let rewriter: Rewriter
+struct TurnRightJoins: RewriteRule {
+  static let settings: [Rule] = [.turnRightJoins]
+
+  private let rewriter: Rewriter
+
+  init?(_ context: RuleContext) {
+    guard context.facts.hasRightOrFullJoin else { return nil }
+    rewriter = context.rewriter
+  }
 
   func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body, select.from.contains(where: \.hasRightOrFullJoin) else { return nil }

@@ -7,7 +7,6 @@ struct UnionKeys {
   /// For the tables in the branches of unions: conditions that all their useful rows meet.
   func conditions(in root: Query) -> [Int: [TypedExpression]] {
     let rangeTable = shards.rangeTable
-    guard shards.planned.count > 2 else { return [:] }
     var (walker, inUnions) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
     walker.onRelation = {
       guard case .subquery(let union) = rangeTable[$0].source, case .setOperation = union.body else { return }

@@ -13,9 +13,8 @@ struct UnindexedLookups {
   /// Subqueries and entries of WITH that SQLite must store and index, with their compared columns. It would merge them into the
   /// query and then lack an index as well, and it indexes no computed column whose type it does not know.
   private(set) var subqueries: [Int: Set<Int>] = [:]
-  /// Entries of WITH that are not recursive.
-  private var commonTables: [Int: Query] = [:]
 
+  private let commonTables: [Int: CommonTableQuery]
   private let rangeTable: RangeTable
   private let image: Image
   /// Whether the statement runs on the compute node's copies, which find rows by the hash of any columns.
@@ -27,13 +26,9 @@ struct UnindexedLookups {
     self.isLocal = isLocal
     var selects: [Select] = []
     var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
-    var known: [Int: Query] = [:]
-    walker.onQuery = {
-      if case .select(let select) = $0.body { selects.append(select) }
-      for table in $0.commonTables where !table.isRecursive { known[table.id] = table.query }
-    }
+    walker.onQuery = { if case .select(let select) = $0.body { selects.append(select) } }
     walker.walk(query)
-    commonTables = known
+    commonTables = query.allCommonTables(rangeTable)
     for select in selects where !select.from.isEmpty { collect(select) }
   }
 
@@ -68,9 +63,7 @@ struct UnindexedLookups {
 
   /// Visits FROM in an order in which SQLite may join it, and records tables that no index serves.
   private mutating func collect(_ select: Select) {
-    let conjuncts =
-      (select.condition?.conjuncts ?? []) + select.from.flatMap(\.conditions).flatMap(\.conjuncts)
-    let keys = Self.keys(conjuncts)
+    let keys = Self.keys(select.conditions.flatMap(\.conjuncts))
     let own = select.from.flatMap(\.relations)
     guard !keys.isEmpty else { return }
     var earlier: [Int: Set<Int>] = [:]
@@ -159,7 +152,7 @@ struct UnindexedLookups {
     switch entry.source {
     case .table: return isStored || isLocal || indexes(of: relation).contains { $0.parts[0].column - 1 == column }
     case .subquery(let inner) where !entry.isIsland && !entry.isLateral: query = inner
-    case .commonTable(let id): query = commonTables[id]
+    case .commonTable(let id) where commonTables[id]?.isRecursive == false: query = commonTables[id]?.query
     default: break
     }
     var isStored = isStored
