@@ -94,7 +94,7 @@ extension RowwiseWrite {
     var arrived: [Change] = []
     for (given, written) in zip(changes, inserted) {
       var change = given
-      (change.new, change.destination) = (written.new, written.leaf)
+      (change.new, change.destination, change.key) = (written.new, written.leaf, written.key)
       noteKeys(of: change)
       if plan.skipping != nil { try await checkAtOnce([change]) }
       if showsMove(change) {

@@ -544,8 +544,13 @@ package final class RowwiseWrite {
 
   func given(_ changes: [Change], areOld: Bool = false) -> [[StoredValue]] {
     changes.map { change in
-      let hidden = repeatElement(
-        StoredValue.integer(Int64(change.leaf?.tableID.rawValue ?? 0)), count: plan.hiddenCount)
+      let hidden = plan.hidden.map { column -> StoredValue in
+        switch column {
+        case .partition: .integer(Int64(change.leaf?.tableID.rawValue ?? 0))
+        case .tablet: change.leaf?.storedID ?? .null
+        case .rowNumber: change.key.first ?? .null
+        }
+      }
       let row: [StoredValue] = (areOld ? nil : change.new) ?? change.old ?? []
       return row + hidden + change.others
     }

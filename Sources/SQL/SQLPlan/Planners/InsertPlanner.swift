@@ -15,6 +15,8 @@ struct InsertPlanner {
   let isRowwise: Bool
   /// Whether it plans `RowwisePlan.upsert`.
   var isForPieces = false
+  /// See `InsertPlan.returnsIdentity`.
+  var returnsIdentity = false
   var sourceColumns: SourceColumns?
   /// Columns whose values are sent as unchanged parameters: the tablet applies the column's type modifier.
   private let fittedAtTablet = FittedColumns()
@@ -402,6 +404,10 @@ struct InsertPlanner {
     } else if let autoIncrement, autoIncrement.isReturned {
       returning = [analyzer.writes.column(autoIncrement.column, of: id)]
     }
+    if returnsIdentity {
+      let (tablet, keys) = LockPlanner(analyzer: analyzer).identify(id, table)
+      returning += [tablet] + keys
+    }
     let hasSeveralRows = if case .values(let rows) = source { rows.count > 1 } else { true }
     // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
     var numbersRows = (hasSeveralRows || isForPieces) && analyzer.planner.image.isDivided(table) && !returning.isEmpty
@@ -465,7 +471,9 @@ struct InsertPlanner {
       template: writer.template(
         text, columnCount: returning.count + (checks?.columnCount ?? 0) + (numbersRows ? 1 : 0)),
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
-    (plan.checks, plan.numbersRows, plan.computed) = (checks, numbersRows, computed)
+    (plan.checks, plan.numbersRows, plan.returnsIdentity, plan.computed) = (
+      checks, numbersRows, returnsIdentity, computed
+    )
     plan.onConflict =
       switch statement.onConflict?.action {
       case nil: replaces ? .replace : .fail

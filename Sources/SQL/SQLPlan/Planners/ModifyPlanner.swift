@@ -77,7 +77,6 @@ struct ModifyPlanner {
       return .rowwise(plan)
     }
     if shiftsKeys || watchesXmin {
-      rows.isFallback = true
       plan.fallback = ([.unchangedRow] + (shiftsKeys ? [.uniqueViolation] : []), .rowwise(try rowwise()))
     }
     if plan.relation.tablets.count > 1, !givesKey { plan.lockOrder = try lockOrder() }

@@ -105,15 +105,18 @@ package struct RowwisePlan: Sendable {
     case query(QueryPlan)
   }
 
-  /// The name under which the queries of checks and RETURNING are given rows: the table's columns, `hiddenCount` values of
-  /// which the first is the partition's id, then the values of other tables.
+  /// What `tableoid` and `ctid` are computed from. Only a table without a primary key has row numbers.
+  package enum HiddenColumn: Sendable { case partition, tablet, rowNumber }
+
+  /// The name under which the queries of checks and RETURNING are given rows: the table's columns, the `hidden` ones, then
+  /// the values of other tables.
   package static let givenName = "written rows"
 
   /// A view with INSTEAD OF triggers looks like a table here.
   package var table: TableDefinition
   package var isView: Bool
   package var source: Source
-  package var hiddenCount: Int
+  package var hidden: [HiddenColumn]
   /// ON CONFLICT DO UPDATE. The values of the proposed row follow the statement's parameters.
   package var conflict: (search: Search, parameterCount: Int)?
   /// It returns the rows as they are written. An UPDATE has one if rows can move.

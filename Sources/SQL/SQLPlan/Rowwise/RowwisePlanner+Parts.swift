@@ -115,7 +115,15 @@ extension RowwisePlanner {
     // Another analyzer: the statement needs no privilege to read what this returns.
     let own = Analyzer(planner: analyzer.planner, text: analyzer.context.text)
     own.written.hasFittedRows = if case .rows(.rows, _) = source { false } else { true }
-    let plan = try InsertPlanner(statement, own, into: table).finish(.rows(slots: [])).0
+    var inserter = try InsertPlanner(statement, own, into: table)
+    inserter.returnsIdentity = analyzer.rangeTable.columns(in: returning.values, of: [target.relation]).contains {
+      if case .column(let id, let index, _) = $0 {
+        analyzer.rangeTable[id].columns[index].name == RangeTable.rowColumn
+      } else {
+        false
+      }
+    }
+    let plan = try inserter.finish(.rows(slots: [])).0
     analyzer.dependencies.useFunctions(of: plan.checks)
     return plan
   }
@@ -125,8 +133,11 @@ extension RowwisePlanner {
     throws(SQLError) -> RowwisePlan
   {
     let width = analyzer.rangeTable[target.relation].columns.count
-    var plan = RowwisePlan(
-      table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
+    let hidden = analyzer.rangeTable[target.relation].columns.dropFirst(table.columns.count).map {
+      column -> RowwisePlan.HiddenColumn in
+      column.name == RangeTable.rowColumn ? .rowNumber : column.name == RangeTable.tabletColumn ? .tablet : .partition
+    }
+    var plan = RowwisePlan(table: table, isView: target.isView, source: source, hidden: hidden, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
     (plan.isHeir, plan.isStepwise, plan.tracksRows) = (isHeir, analyzer.steps.isStepwise, tracksRows)
     (plan.skipping, plan.watchesXmin) = (skipping, watchesXmin)
@@ -149,12 +160,6 @@ extension RowwisePlanner {
     plan.isRepeatable = neededColumns != nil && !isOneOfSeveral && plan.search?.rowLocks?.targets.count == 1
     guard !returning.values.isEmpty else { return plan }
     try refuseRules(Trigger.Kind(plan.events), only: .instead, in: "RETURNING")
-    let hidden = analyzer.rangeTable.columns(in: returning.values, of: [target.relation])
-    for case .column(let id, let index, _) in hidden
-    where analyzer.rangeTable[id].columns[index].name == RangeTable.rowColumn && !isFallback {
-      throw analyzer.unsupported(
-        "RETURNING ctid in this change of a table without a primary key", hint: "Add a primary key.")
-    }
     let values = returning.values.map { value in
       analyzer.rangeTable.replace(in: value) { part in
         others.firstIndex(of: part).map { .column(relation: target.relation, index: width + $0, part.type) }

@@ -22,8 +22,6 @@ final class RowwisePlanner {
   private(set) var commonTables: [CommonTableQuery] = []
   /// The tablet and the key of a row.
   private(set) var identity = [TypedExpression.constant(.null, .int8)]
-  /// Whether shards first try the statement by themselves.
-  var isFallback = false
   var returning: (values: [TypedExpression], columns: [Query.Column]) = ([], [])
   /// What RETURNING reads of other tables, and the operands of `LateValues`.
   var others: [TypedExpression] = []
