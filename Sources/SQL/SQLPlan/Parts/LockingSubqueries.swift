@@ -102,10 +102,8 @@ struct LockingSubqueries {
     case .quantified(let name, let isAll, let left, let right, let location):
       return .quantified(name, isAll: isAll, left: left, right: replaced(right), location: location)
     case .subquery(var subquery):
-      if subquery.kind == .exists, !subquery.query.locking.isEmpty, case .select(var core) = subquery.query.body {
-        let one = Expression.constant(.integer(1), location: -1)
-        if core.targets.isEmpty { core.targets = [SelectTarget(expression: one)] }
-        (subquery.query.body, subquery.query.limit) = (.select(core), subquery.query.limit ?? one)
+      if subquery.kind == .exists, !subquery.query.locking.isEmpty, subquery.query.limit == nil {
+        subquery.query.limit = .constant(.integer(1), location: -1)
       }
       subquery.query = replaced(subquery.query)
       return .subquery(subquery)

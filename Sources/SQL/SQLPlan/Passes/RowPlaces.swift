@@ -32,8 +32,15 @@ final class RowPlaces {
     return places.finish(compared, &rangeTable)
   }
 
-  /// For a part of a statement: appends the keys behind its `ctid`s.
+  /// For a part of a statement: appends the keys behind its `ctid`s. A part without columns gets a hidden one.
   static func addingKeys(to query: Query, _ rangeTable: inout RangeTable, _ planner: Planner) -> Query {
+    if query.columns.isEmpty {
+      let rows =
+        if case .select = query.body { query } else {
+          Query(Select(targets: [], from: [.relation(rangeTable.add(query, name: ""))]))
+        }
+      return rows.appending([.constant(.null, .int4)], name: keyPrefix)
+    }
     guard query.columns.contains(where: { $0.type == .tid }) else { return query }
     let places = RowPlaces(query, rangeTable, planner)
     var result = query
@@ -213,7 +220,7 @@ extension Query {
   }
 
   /// The columns that have these values. Missing ones are added.
-  fileprivate mutating func places(adding values: [TypedExpression]) -> [Int] {
+  mutating func places(adding values: [TypedExpression]) -> [Int] {
     values.map { value in
       if case .select(let select) = body, let place = select.targets.firstIndex(of: value) { return place }
       self = appending([value])

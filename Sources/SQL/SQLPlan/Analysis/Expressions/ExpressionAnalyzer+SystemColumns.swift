@@ -25,6 +25,8 @@ extension ExpressionAnalyzer {
       let version = typing.call("xmin", [sum], .xid, .inline("($1 & 4294967295)"))
       let isThere = item.mayBeMissing ? TypedExpression.isNull(key(of: id, table)[0], isNegated: true) : nil
       value = isThere.map { .caseWhen([.init(condition: $0, result: version)], otherwise: nil, .xid) } ?? version
+    case (.subquery(let query), _) where analyzer.origins[id].isBarrier && analyzer.table(of: id) != nil:
+      value = try securedColumn(name, item, of: id, query, at: location)
     case (.subquery(let query), Self.tableOIDColumn) where analyzer.origins[id].isUnion:
       value = .column(relation: id, index: query.columns.count - 1, .oid)
     case (.subquery, _) where analyzer.origins[id].isUnion:
@@ -34,6 +36,24 @@ extension ExpressionAnalyzer {
     default: throw missing
     }
     return Scope.Column(name: name, expression: value)
+  }
+
+  /// With row security, a subquery stands for the table. It passes the system column on as a hidden one.
+  private func securedColumn(
+    _ name: String, _ item: Scope.Item, of id: Int, _ secured: Query, at location: SourceLocation
+  ) throws(SQLError) -> TypedExpression {
+    var (query, table) = (secured, item)
+    table.mayBeMissing = false
+    if case .select(let select) = query.body {
+      for place in table.columns.indices {
+        table.columns[place].expression = item.columns[place].expression.substituting(id, select.targets)
+      }
+    }
+    let value = try systemColumn(name, table, at: location).expression
+    let index = query.places(adding: [value])[0]
+    analyzer.rangeTable.replace(id, .subquery(query))
+    if index == secured.columns.count { analyzer.rangeTable.extend(id, with: [.init(name: name, type: value.type)]) }
+    return .column(relation: id, index: index, value.type)
   }
 
   /// An integer key itself, so that its index serves conditions; else a hash of the key.
