@@ -59,7 +59,7 @@ extension SQLType {
   /// The collation for a type that `holdsNames`.
   var namesCollation: String { sqliteOrderCollation ?? Self.namesCollationPrefix + String(stored.oid) }
 
-  /// The function that gives equal values the same bytes for GROUP BY and DISTINCT, if no collation can compare them.
+  /// The function that gives equal values the same bytes for grouping and sorting, if no collation can compare them.
   var groupingFunction: String? {
     switch withoutDomain.oid {
     case SQLType.numrange.oid: "pg_numrange_key"

@@ -162,7 +162,7 @@ extension Query {
 extension SQLType {
   /// Whether `MergeKey` knows the order of its stored values.
   var isMergedAsStored: Bool {
-    sqliteKeyFunction == nil && sqliteOrderCollation == sqliteCollation && sqliteCollation != "PG_JSONB"
+    groupingFunction == nil && sqliteOrderCollation == sqliteCollation && sqliteCollation != "PG_JSONB"
   }
 }
 

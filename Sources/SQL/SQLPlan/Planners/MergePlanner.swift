@@ -32,15 +32,15 @@ struct MergePlanner {
     for key in query.orderBy where !key.expression.isRowIndependent {
       let type = key.expression.type
       var column = select.targets.firstIndex(of: key.expression)
-      if column == nil || type.sqliteKeyFunction != nil {
+      if column == nil || type.groupingFunction != nil {
         column = targets.count
         let text = try writer.expression(key.expression)
-        targets.append("\(type.sqliteKeyFunction.map { "\(trusted: $0)(\(text))" } ?? text) AS c\(targets.count + 1)")
+        targets.append("\(type.groupingFunction.map { "\(trusted: $0)(\(text))" } ?? text) AS c\(targets.count + 1)")
       }
       let place = column ?? 0
       order.append(MergeKey(key, column: place))
       if PartitionOrder.isKey(key) { continue }
-      let isKeyed = type.sqliteKeyFunction != nil
+      let isKeyed = type.groupingFunction != nil
       items.append(isKeyed ? sortText(key, place + 1) : writer.sortItem(key, "\(place + 1)"))
     }
     var text: SQLText = "SELECT \(targets.joined(separator: ", "))" + (try writer.clauses(select, search))

@@ -102,7 +102,7 @@ extension SQLWriter {
         "CASE WHEN count(*) >= 0 THEN \(try select.targets.first.map { target throws(SQLError) in try expression(target) } ?? "1") END AS c1"
     }
     let sorted = query.orderBy.map(\.expression).filter {
-      !select.targets.contains($0) || $0.type.sqliteKeyFunction != nil
+      !select.targets.contains($0) || $0.type.groupingFunction != nil
     }
     let names = try nameOuterColumns(in: select.groupBy + sorted, of: select, &targets)
     var text: SQLText = "SELECT \(select.distinct == .all ? "DISTINCT " : "")\(targets.joined(separator: ", "))"
@@ -168,7 +168,7 @@ extension SQLWriter {
   private mutating func selectOrder(_ keys: [SortKey], _ select: Select) throws(SQLError) -> SQLText {
     var items: [SQLText] = []
     for key in keys {
-      if let position = select.targets.firstIndex(of: key.expression), key.expression.type.sqliteKeyFunction == nil {
+      if let position = select.targets.firstIndex(of: key.expression), key.expression.type.groupingFunction == nil {
         items.append(sortItem(key, "\(position + 1)"))
       } else if key.expression.isRowIndependent {
         continue
@@ -363,7 +363,7 @@ extension SQLWriter {
     var keys: [SQLText] = []
     for key in query.orderBy {
       guard case .column(_, let index, _) = key.expression else { continue }
-      keys.append(sortItem(key, key.expression.type.sqliteKeyFunction == nil ? "\(index + 1)" : "c\(index + 1)"))
+      keys.append(sortItem(key, key.expression.type.groupingFunction == nil ? "\(index + 1)" : "c\(index + 1)"))
     }
     return (keys.isEmpty ? "" : " ORDER BY " + keys.joined(separator: ", ")) + (try limits(query))
   }

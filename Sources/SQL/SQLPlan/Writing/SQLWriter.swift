@@ -518,7 +518,8 @@ struct SQLWriter {
 
   /// One key of ORDER BY whose value is already written. Nulls sort first in SQLite and last in PostgreSQL.
   func sortItem(_ sortKey: SortKey, _ text: SQLText) -> SQLText {
-    var item = self.sortKey(text, sortKey.type) + (sortKey.isDescending ? " DESC" : "")
+    var item = sortKey.type.groupingFunction == nil ? self.sortKey(text, sortKey.type) : groupingKey(text, sortKey.type)
+    if sortKey.isDescending { item += " DESC" }
     let isNotNull: Bool
     if case .column(let relation, let index, _) = sortKey.expression {
       // On a shard this is a number, which ORDER BY would take for a position.

@@ -17,7 +17,7 @@ struct SharedValues {
       keys = distinct + order
     } else {
       // ORDER BY names a column by its position.
-      roots += order.filter { !select.targets.contains($0) || $0.type.sqliteKeyFunction != nil }
+      roots += order.filter { !select.targets.contains($0) || $0.type.groupingFunction != nil }
     }
     for key in keys where key.isVolatile && key.isOfOneRow && !values.contains(key) { values.append(key) }
     keyCount = values.count
