@@ -39,9 +39,8 @@ struct DatabaseCommands {
             .featureNotSupported, "encoding \"\(value)\" is not supported", hint: "Use UTF8.", position: place)
         }
       case "locale", "lc_collate", "lc_ctype", "icu_locale": locales[option.name] = value
-      case "locale_provider", "strategy", "tablespace",
-        "connection_limit", "allow_connections", "is_template":
-        break
+      case "locale_provider", "strategy", "tablespace": break
+      case "connection_limit", "allow_connections", "is_template": try refuseUnlessDefault(option, at: place)
       default:
         throw SQLError(.syntaxError, "option \"\(option.name)\" not recognized", position: place)
       }
@@ -85,6 +84,19 @@ struct DatabaseCommands {
           .warning, "text in database \"\(name)\" is ordered by code point, not as in \(order)",
           detail: "COLLATE on a column or an expression orders it as in a language."))
     }
+  }
+
+  private func refuseUnlessDefault(_ option: DefinitionOption, at position: Int?) throws(SQLError) {
+    let (defaults, hint) =
+      switch option.name {
+      case "connection_limit": (["-1"], "Set the CONNECTION LIMIT of its roles instead.")
+      case "allow_connections": (["true", "on", "1"], "Revoke CONNECT on the database instead.")
+      default: (["false", "off", "0"], "The owner of a database can use it as a template without this option.")
+      }
+    guard option.value != .none, !defaults.contains(option.text.lowercased()) else { return }
+    let name = option.name == "connection_limit" ? "CONNECTION LIMIT" : option.name.uppercased()
+    throw SQLError(
+      .featureNotSupported, "\(name) \(option.text) is not supported for a database", hint: hint, position: position)
   }
 
   private func checkMayCreate(_ verb: String) throws(SQLError) {
