@@ -332,7 +332,8 @@ package final class StorageClient: ShardAccess {
     let asking = shards.map { shard in
       Task { @LoopActor in
         await ShardUsage.ask(
-          replicas: shard.replicas, timeoutMilliseconds: Self.transactionsMilliseconds, channel: { channel(to: $0) })
+          replicas: shard.replicas, timeoutMilliseconds: Self.transactionsMilliseconds, graceMilliseconds: Self.waitsMilliseconds,
+          channel: { channel(to: $0) })
       }
     }
     var sizes: [ShardID: [TabletID: UInt64]] = [:]
@@ -341,17 +342,16 @@ package final class StorageClient: ShardAccess {
   }
 
   package func scanCounts() async -> [NodeID: [(kind: ScanKind, count: UInt64)]?] {
-    let nodes = image().shards.values.filter { $0.mysql == nil }.flatMap(\.replicas)
-    let asking = nodes.map { node in
+    let asking = image().shards.values.filter { $0.mysql == nil }.map { shard in
       Task { @LoopActor in
-        try? await channel(to: node)?.unary(
-          StorageMethods.status, .with { ($0.onlySpace, $0.scans) = (true, true) },
-          timeoutMilliseconds: Self.transactionsMilliseconds)
+        await Kunlog_Storage_V1_StatusResponse.ask(
+          shard.replicas, withScans: true, timeoutMilliseconds: Self.transactionsMilliseconds,
+          graceMilliseconds: Self.waitsMilliseconds, channel: { channel(to: $0) })
       }
     }
     var counts: [NodeID: [(kind: ScanKind, count: UInt64)]?] = [:]
-    for (node, task) in zip(nodes, asking) {
-      if let status = await task.value { counts[node] = .some(status.hasScans ? status.scans.values : nil) }
+    for task in asking {
+      for (node, status) in await task.value { counts[node] = .some(status.hasScans ? status.scans.values : nil) }
     }
     return counts
   }

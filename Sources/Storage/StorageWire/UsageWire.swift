@@ -17,9 +17,9 @@ extension DiskSpace {
     replicas: [NodeID], timeoutMilliseconds: Int, channel: (NodeID) -> RPCChannel?
   ) async -> [NodeID: DiskSpace] {
     var spaces: [NodeID: DiskSpace] = [:]
-    for (replica, status) in await statuses(of: replicas, timeoutMilliseconds, channel) {
-      spaces[replica] = DiskSpace(status)
-    }
+    let statuses = await Kunlog_Storage_V1_StatusResponse.ask(
+      replicas, timeoutMilliseconds: timeoutMilliseconds, channel: channel)
+    for (replica, status) in statuses { spaces[replica] = DiskSpace(status) }
     return spaces
   }
 }
@@ -29,9 +29,10 @@ extension ShardUsage {
   /// expensive with many tablets; nil: no leader answered.
   @LoopActor
   package static func ask(
-    replicas: [NodeID], timeoutMilliseconds: Int, channel: (NodeID) -> RPCChannel?
+    replicas: [NodeID], timeoutMilliseconds: Int, graceMilliseconds: Int? = nil, channel: (NodeID) -> RPCChannel?
   ) async -> ShardUsage? {
-    let statuses = await statuses(of: replicas, timeoutMilliseconds, channel)
+    let statuses = await Kunlog_Storage_V1_StatusResponse.ask(
+      replicas, timeoutMilliseconds: timeoutMilliseconds, graceMilliseconds: graceMilliseconds, channel: channel)
     var usage = ShardUsage(tablets: [:])
     for (replica, status) in statuses { usage.spaces[replica] = DiskSpace(status) }
     // Older versions do not report their role, so such a replica may lead.
@@ -56,26 +57,33 @@ extension ShardUsage {
   }
 }
 
-/// The role and space of the replicas that answer, in their order.
-@LoopActor
-private func statuses(
-  of replicas: [NodeID], _ timeoutMilliseconds: Int, _ channel: (NodeID) -> RPCChannel?
-) async -> [(NodeID, Kunlog_Storage_V1_StatusResponse)] {
-  let questions = replicas.compactMap { replica in
-    channel(replica).map { channel in
-      (
-        replica,
-        Task { @LoopActor in
-          try? await channel.unary(
-            StorageMethods.status, Kunlog_Storage_V1_StatusRequest.with { $0.onlySpace = true },
-            timeoutMilliseconds: timeoutMilliseconds)
-        }
-      )
+extension Kunlog_Storage_V1_StatusResponse {
+  /// Asks replicas in parallel for their role and space. Returns those that answer, in their order.
+  ///
+  /// - Parameter graceMilliseconds: how long the others may take once a leader has answered; nil: until the timeout.
+  @LoopActor
+  package static func ask(
+    _ replicas: [NodeID], withScans: Bool = false, timeoutMilliseconds: Int, graceMilliseconds: Int? = nil,
+    channel: (NodeID) -> RPCChannel?
+  ) async -> [(NodeID, Self)] {
+    let request = Kunlog_Storage_V1_StatusRequest.with { ($0.onlySpace, $0.scans) = (true, withScans) }
+    let questions = replicas.map(channel).map { channel in
+      Task { @LoopActor in
+        try? await channel?.unary(StorageMethods.status, request, timeoutMilliseconds: timeoutMilliseconds)
+      }
     }
+    let deadlines = questions.map { question in
+      Task { @LoopActor in
+        guard let graceMilliseconds, await question.value?.role == "leader" else { return }
+        try await loopSleep(milliseconds: graceMilliseconds)
+        for other in questions { other.cancel() }
+      }
+    }
+    defer { for deadline in deadlines { deadline.cancel() } }
+    var answers: [(NodeID, Self)] = []
+    for (replica, question) in zip(replicas, questions) {
+      if let answer = await question.value { answers.append((replica, answer)) }
+    }
+    return answers
   }
-  var answers: [(NodeID, Kunlog_Storage_V1_StatusResponse)] = []
-  for (replica, question) in questions {
-    if let answer = await question.value { answers.append((replica, answer)) }
-  }
-  return answers
 }

@@ -68,8 +68,9 @@ extension TabletConnection {
   func counters(of statement: SQLiteStatement, isWrite: Bool, _ bind: PathChooser.Bind) -> [ScanCounters.Counter] {
     let notes = statement.notes
     if let known = notes.scanCounters { return known }
-    // MySQL chooses the indexes of its tables.
-    let isCounted = overlays == nil && !statement.sql.utf8.starts(with: "EXPLAIN ".utf8)
+    // MySQL chooses the indexes of its tables. A write that only reads repeats the search of a foreign key's lock.
+    let isCounted =
+      overlays == nil && !statement.sql.utf8.starts(with: "EXPLAIN ".utf8) && !(isWrite && statement.isReadOnly)
     let tables = isCounted ? FragmentOutline(statement.sql).tables : []
     let kinds = tables.isEmpty ? [] : StatementPlan(statement.sql, tables, on: self, bind)?.scans(isWrite: isWrite)
     notes.scanCounters = kinds?.compactMap { scanCounters?.counter(for: $0) }
