@@ -90,13 +90,14 @@ struct InlinedRows: AnalyzerPart {
     }
   }
 
-  /// SQLite may take such an aggregate for one of the query that supplies the arguments.
+  /// Whether an aggregate names only columns of the arguments, as `sum($1)` does. SQLite would take it for one of their query.
   private func aggregatesOuterColumns(_ body: Query) -> Bool {
     let (outer, rangeTable) = (Set(call.arguments.flatMap(\.relations)), analyzer.rangeTable)
     var (walker, isFound) = (QueryWalker(rangeTable: rangeTable), false)
     walker.onExpression = { value in
       for aggregate in value.aggregates {
-        if !QueryWalker.outerRelations(of: .aggregate(aggregate), rangeTable).isDisjoint(with: outer) { isFound = true }
+        let named = QueryWalker.outerRelations(of: .aggregate(aggregate), rangeTable)
+        if !named.isEmpty, named.isSubset(of: outer) { isFound = true }
       }
     }
     if !outer.isEmpty { walker.walk(body) }
