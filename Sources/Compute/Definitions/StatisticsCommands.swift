@@ -49,13 +49,9 @@ struct StatisticsCommands {
 
   /// nil if IF EXISTS skips it.
   private func owned(_ name: RelationName) throws(SQLError) -> Attachment? {
-    if let schema = name.schema, !statement.maySkip {
-      try session.catalog.check(.usage, on: session.catalog.schema(schema).id)
-    }
-    let path = name.schema.map { [$0] } ?? session.state.searchPath.map { $0 == "$user" ? session.user : $0 }
-    guard
-      let found = session.image.statisticsObject(
-        named: name.name, in: path.compactMap { try? session.catalog.schema($0).id }),
+    if let schema = name.schema, !statement.maySkip { _ = try session.catalog.schema(schema) }
+    let schemas = try session.catalog.searchedSchemas(for: name).map(\.id)
+    guard let found = session.image.statisticsObject(named: name.name, in: schemas),
       let owner = found.statisticsObject?.ownerID
     else {
       let message = "statistics object \"\((name.schema.map { $0 + "." } ?? "") + name.name)\" does not exist"

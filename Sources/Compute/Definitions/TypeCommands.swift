@@ -57,18 +57,9 @@ struct TypeCommands {
 
   /// The user's type of that name; nil if there is none.
   func found(_ name: RelationName) throws(SQLError) -> TypeDefinition? {
-    let image = session.image
-    if let schema = name.schema {
-      guard let schemaID = image.schema(named: schema)?.id else {
-        throw SQLError.missingSchema(schema)
-      }
-      return image.type(named: name.name, in: schemaID)
-    }
-    for schema in session.state.searchPath {
-      guard let id = image.schema(named: schema == "$user" ? session.user : schema)?.id else { continue }
-      if let type = image.type(named: name.name, in: id) { return type }
-    }
-    return nil
+    if let schema = name.schema { _ = try session.catalog.schema(schema) }
+    return try session.catalog.searchedSchemas(for: name).compactMap { session.image.type(named: name.name, in: $0.id) }
+      .first
   }
 
   func owned(_ name: RelationName) throws(SQLError) -> TypeDefinition {

@@ -34,31 +34,13 @@ package struct CatalogNames: Sendable {
 
   private var names: SessionNames { SessionNames(image: image, session: session) }
 
-  private var searchPath: [String] {
-    let path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
-    return path.contains("pg_catalog") ? path : ["pg_catalog"] + path
-  }
-
-  private func relationOID(_ name: String, schema: String) -> UInt32? {
-    if let system = SystemRelations.relation(schema: schema, name: name) { return system.oid }
-    guard let schema = image.schema(named: schema) else { return nil }
-    return image.relationNames[RelationKey(schemaID: schema.id, name: name)]?.rawValue
-  }
-
-  private func find(_ type: SQLType, _ text: String) throws(SQLError) -> UInt32 {
+  private func find(_ type: SQLType, _ text: String, isStored: Bool = false) throws(SQLError) -> UInt32 {
     if let oid = UInt32(text) { return oid }
     if text == "-" { return 0 }
     switch type.oid {
     case SQLType.regproc.oid, SQLType.regprocedure.oid:
       return try FunctionNames.oid(text, as: type, names, parse: CatalogText.parse)
-    case SQLType.regclass.oid:
-      let parts = try RelationNames.parts(text)
-      let name = parts[parts.count - 1]
-      let schemas = parts.count > 1 ? [parts[parts.count - 2]] : searchPath
-      for schema in schemas {
-        if let oid = relationOID(name, schema: schema) { return oid }
-      }
-      throw SQLError.missingRelation(parts.joined(separator: "."))
+    case SQLType.regclass.oid: return try RelationNames.oid(text, names, isStored: isStored)
     case SQLType.regnamespace.oid:
       let name = try RelationNames.parts(text).last ?? ""
       if let oid = image.schema(named: name)?.id.rawValue ?? CatalogOID.schemas[name] { return oid }
@@ -76,7 +58,7 @@ package struct CatalogNames: Sendable {
 
   /// A stored name lacks its schema if that was in the writer's search path. Outside of the reader's, it must be unique.
   private func findStored(_ type: SQLType, _ text: String) throws(SQLError) -> UInt32 {
-    do { return try find(type, text) } catch {
+    do { return try find(type, text, isStored: true) } catch {
       var (writer, found) = (session, Set<UInt32>())
       for schema in image.schemas.values where !schema.name.hasPrefix("pg_") {
         writer.searchPath = [schema.name, "public"]
@@ -91,9 +73,8 @@ package struct CatalogNames: Sendable {
     let id = ObjectID(rawValue: oid)
     switch type.oid {
     case SQLType.regclass.oid:
-      guard let (schema, name) = relationName(id) else { return nil }
-      let visible = searchPath.lazy.compactMap { relationOID(name, schema: $0) }.first == oid
-      return visible
+      guard let (schema, name) = names.relationName(oid) else { return nil }
+      return names.visibleRelationOID(name) == oid
         ? TextFunctions.quoteIdentifier(name)
         : TextFunctions.quoteIdentifier(schema) + "." + TextFunctions.quoteIdentifier(name)
     case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, names)
@@ -105,19 +86,5 @@ package struct CatalogNames: Sendable {
       return names.userTypeName(oid) ?? name(.regclass, oid)
     default: return ConversionContext.typeName(type, oid)
     }
-  }
-
-  private func relationName(_ id: ObjectID) -> (schema: String, name: String)? {
-    let schemaID: ObjectID
-    let name: String
-    switch image.relation(id) {
-    case .table(let table): (schemaID, name) = (table.schemaID, table.name)
-    case .index(let index): (schemaID, name) = (index.schemaID, index.name)
-    case .sequence(let sequence): (schemaID, name) = (sequence.schemaID, sequence.name)
-    case .view(let view): (schemaID, name) = (view.schemaID, view.name)
-    case nil:
-      return SystemRelations.relation(oid: id.rawValue).map { ($0.schema, $0.name) }
-    }
-    return (image.schemas[schemaID]?.name ?? "", name)
   }
 }

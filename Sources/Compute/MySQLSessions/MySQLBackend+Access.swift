@@ -57,9 +57,7 @@ extension MySQLBackend {
     return view
   }
 
-  private func mayUse(_ schema: ObjectID) -> Bool {
-    session.image.isOpen(schema) || (try? session.catalog.check(.usage, on: schema)) != nil
-  }
+  private func mayUse(_ schema: ObjectID) -> Bool { session.image.mayUse(schema: schema, as: session.roleID) }
 
   /// Throws 1044 if the database exists and the user has no privilege in it.
   package func checkAccess(toDatabase name: String) throws(SQLError) {

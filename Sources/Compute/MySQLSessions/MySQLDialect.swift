@@ -22,6 +22,7 @@ struct MySQLDialect: Dialect {
   var sendsWholeResults: Bool { true }
   var readsOwnWrites: Bool { true }
   var utilitiesTakeSnapshots: Bool { false }
+  var checksUsageAtLookup: Bool { false }
   var mergesEqualKeys: Bool { false }
   /// The empty name is the anonymous user, who does not exist here.
   var emptyRoleNameIsCurrentUser: Bool { false }

@@ -44,7 +44,9 @@ extension CatalogLookup {
       }
     }
     guard !session.isSuperuser else { return hidesRows }
-    for schema in dependencies.routineSchemas where !session.image.isOpen(schema) { try check(.usage, on: schema) }
+    for schema in dependencies.namedSchemas where !ownPrivileges(on: schema).contains(.usage) {
+      try checkUsage(of: schema)
+    }
     for access in dependencies.access {
       let role = access.viewOwner ?? session.roleID
       if SystemRelations.isRestricted(access.relation) {
@@ -53,7 +55,7 @@ extension CatalogLookup {
       }
       let held =
         access.viewOwner == nil
-        ? try ownPrivileges(on: access.relation) : RoleAccess(role, session.image).privileges(on: access.relation)
+        ? ownPrivileges(on: access.relation) : RoleAccess(role, session.image).privileges(on: access.relation)
       guard held.contains(access.privileges) || access.isMetByColumns(for: role, session.image) else {
         throw denial(access.relation)
       }
@@ -73,18 +75,18 @@ extension CatalogLookup {
       && !tables.contains { $0.hasRowSecurity(for: session.roleID, in: image) }
   }
 
-  /// Throws if the session may not use the relation's schema.
-  private func ownPrivileges(on relation: ObjectID) throws(SQLError) -> Privileges {
+  package func checkUsage(of schema: ObjectID) throws(SQLError) {
+    if !session.image.mayUse(schema: schema, as: session.roleID) { throw denial(schema) }
+  }
+
+  private func ownPrivileges(on object: ObjectID) -> Privileges {
     let (index, role) = (session.sharedCatalogIndex, session.roleID)
     if session.knownPrivileges.index != index || session.knownPrivileges.role != role {
       session.knownPrivileges = (index, role, [:])
     }
-    if index != nil, let known = session.knownPrivileges.held[relation] { return known }
-    let image = session.image
-    let schema = image.containers(of: relation)[0]
-    if !image.isOpen(schema) { try check(.usage, on: schema) }
-    let held = RoleAccess(role, image).privileges(on: relation)
-    if index != nil { session.knownPrivileges.held[relation] = held }
+    if index != nil, let known = session.knownPrivileges.held[object] { return known }
+    let held = RoleAccess(role, session.image).privileges(on: object)
+    if index != nil { session.knownPrivileges.held[object] = held }
     return held
   }
 

@@ -11,9 +11,12 @@ package struct CatalogLookup {
 
   package init(_ session: any CatalogUser) { self.session = session }
 
-  /// The schemas of the search path that exist, in order.
-  private func searchedSchemas(_ path: [String]) -> [SchemaDefinition] {
-    path.compactMap { session.image.schema(named: $0 == "$user" ? session.user : $0) }
+  /// Where a name is looked up: in its own schema if that exists, or else along the search path. Throws 42501 without USAGE.
+  package func searchedSchemas(for name: RelationName) throws(SQLError) -> [SchemaDefinition] {
+    guard let written = name.schema else { return session.searchPath.compactMap(session.image.schema) }
+    guard let schema = session.image.schema(named: written) else { return [] }
+    if session.checksUsageAtLookup { try checkUsage(of: schema.id) }
+    return [schema]
   }
 
   private func checkCatalog(_ name: RelationName) throws(SQLError) {
@@ -42,7 +45,7 @@ package struct CatalogLookup {
       }
       return try schema(schemaName)
     }
-    guard let schema = searchedSchemas(session.settings.searchPath).first else {
+    guard let schema = session.usableSchemas.compactMap(session.image.schema).first else {
       throw SQLError(.invalidSchemaName, "no schema has been selected to create in").caused(by: .noSchemaSelected)
     }
     return schema
@@ -51,10 +54,7 @@ package struct CatalogLookup {
   /// The relation of this name; nil if there is none.
   package func optionalRelation(_ name: RelationName) throws(SQLError) -> Relation? {
     try checkCatalog(name)
-    if let schemaName = name.schema {
-      return session.image.schema(named: schemaName).flatMap { session.image.relation(named: name.name, in: $0.id) }
-    }
-    for schema in searchedSchemas(session.searchPath) {
+    for schema in try searchedSchemas(for: name) {
       if let relation = session.image.relation(named: name.name, in: schema.id) { return relation }
     }
     return nil

@@ -13,6 +13,8 @@ package protocol CatalogUser: AnyObject {
   var database: String { get }
   var databaseID: ObjectID { get }
   var searchPath: [String] { get }
+  var usableSchemas: [String] { get }
+  var checksUsageAtLookup: Bool { get }
   var settings: SessionSettings { get }
   var user: String { get }
   var roleID: ObjectID { get }
@@ -22,5 +24,5 @@ package protocol CatalogUser: AnyObject {
   func report(_ notice: SQLNotice)
 }
 
-/// What a role may do with the relations that a session has used, at one index of the metadata.
+/// What a role may do with the relations and schemas that a session has used, at one index of the metadata.
 package typealias KnownPrivileges = (index: UInt64?, role: ObjectID?, held: [ObjectID: Privileges])

@@ -15,6 +15,7 @@ extension SessionState {
     info.transactionMicroseconds = transactionMicroseconds
     var planner = Planner(image: image, session: info, parse: CatalogText.parse)
     planner.evaluate = KeyExpressions.evaluate
+    planner.checksUsage = own == nil && checksUsageAtLookup
     guard case .key(let key)? = own?.source, let index = key.indexID.flatMap({ image.indexes[$0] }),
       let table = image.tables[index.tableID]
     else { return planner }

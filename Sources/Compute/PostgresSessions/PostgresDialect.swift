@@ -17,6 +17,7 @@ package struct PostgresDialect: Dialect {
   package var tableLockTimeoutMilliseconds: Int? { nil }
   package var readsOwnWrites: Bool { false }
   package var utilitiesTakeSnapshots: Bool { true }
+  package var checksUsageAtLookup: Bool { true }
   package var mergesEqualKeys: Bool { true }
   package var emptyRoleNameIsCurrentUser: Bool { true }
   package var dropsPrivilegesWithRole: Bool { false }

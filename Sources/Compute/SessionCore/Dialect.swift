@@ -31,6 +31,8 @@ package protocol Dialect {
   /// Limits waits for table locks and for other transactions' DDL; nil if `lock_timeout` limits them too.
   var tableLockTimeoutMilliseconds: Int? { get }
 
+  /// Whether looking up a name needs USAGE on its schema. If not, only running a plan does.
+  var checksUsageAtLookup: Bool { get }
   /// Whether CREATE TABLE makes one key of several equal ones.
   var mergesEqualKeys: Bool { get }
   /// Whether the empty name in ALTER ROLE means the current user.

@@ -80,6 +80,8 @@ package final class SessionState: CatalogUser {
   /// Changes whenever the search path or the role may have changed.
   package private(set) var contextVersion: UInt64 = 0
   private var cachedInfo: SessionInfo? { didSet { contextVersion += 1 } }
+  /// The index of the catalog at which the search path of `cachedInfo` was last checked.
+  private var pathIndex: UInt64?
   private var cachedFormats: ValueFormats?
   private var cachedShardSettings: ShardSession.Settings?
   package var scanWatch = ScanWatch.counted { didSet { cachedShardSettings = nil } }
@@ -248,10 +250,10 @@ extension SessionState {
 
   /// The session's state as planning needs it.
   package var info: SessionInfo {
+    followPrivileges()
     if let cachedInfo { return cachedInfo }
     var info = SessionInfo(
-      user: user, database: database, searchPath: searchPath.map { $0 == "$user" ? user : $0 },
-      processID: client?.processID ?? 0,
+      user: user, database: database, searchPath: searchPath, processID: client?.processID ?? 0,
       timeZone: settings.known("TimeZone"), settings: settings.all)
     info.timeZones = TimeZoneSource { TimeZones.found($0) }
     info.mysql = mysqlSettings
@@ -260,7 +262,17 @@ extension SessionState {
   }
 
   /// That of `info`, without a copy of the rest.
-  package var plannedSearchPath: [String] { cachedInfo?.searchPath ?? info.searchPath }
+  package var plannedSearchPath: [String] {
+    followPrivileges()
+    return cachedInfo?.searchPath ?? info.searchPath
+  }
+
+  /// GRANT and REVOKE can change the search path.
+  private func followPrivileges() {
+    guard case let index = sharedCatalogIndex, index == nil || index != pathIndex else { return }
+    pathIndex = index
+    if let known = cachedInfo?.searchPath, known != searchPath { cachedInfo = nil }
+  }
 
   /// The settings that affect how values are printed.
   package var formats: ValueFormats {
@@ -327,9 +339,7 @@ extension SessionState {
   /// The session's state for functions that run in the compute node's SQLite.
   package var localContext: LocalContext {
     let catalog = catalogView
-    let schemas = settings.searchPath.map { $0 == "$user" ? user : $0 }.filter {
-      catalog.image.schema(named: $0) != nil
-    }
+    let schemas = usableSchemas.filter { catalog.image.schema(named: $0) != nil }
     var context = LocalContext(
       catalog: catalog, functions: functions, sessionUser: settings.sessionUser ?? user, currentSchemas: schemas,
       transactionTimeMicroseconds: transactionMicroseconds,
@@ -358,9 +368,19 @@ extension SessionState {
 
   /// The schemas searched for a name: the temporary one first, unless the setting names it.
   package var searchPath: [String] {
-    let path = settings.searchPath
+    let path = usableSchemas
     guard let id = temporary.schemaID, let schema = services.metadata.image.schemas[id], !path.contains("pg_temp")
     else { return path }
     return [schema.name] + path
   }
+
+  /// The names in the setting `search_path`, without the schemas that the role may not use.
+  package var usableSchemas: [String] {
+    let names = settings.searchPath.map { $0 == "$user" ? user : $0 }
+    guard checksUsageAtLookup else { return names }
+    let image = image
+    return names.filter { image.schema(named: $0).map { image.mayUse(schema: $0.id, as: roleID) } ?? true }
+  }
+
+  package var checksUsageAtLookup: Bool { !isSuperuser && !fillsDatabaseCopy && dialect.checksUsageAtLookup }
 }

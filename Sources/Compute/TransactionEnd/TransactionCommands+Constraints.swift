@@ -58,10 +58,8 @@ extension TransactionCommands {
   /// The foreign keys, keys and constraint triggers of this name in the first schema of the search path that has one.
   private func constraints(_ name: RelationName) throws(SQLError) -> [(id: ObjectID, isDeferrable: Bool)] {
     let image = session.image
-    var path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
-    if let schema = name.schema { path = [try session.catalog.schema(schema).name] }
-    for schema in path {
-      guard let schema = image.schema(named: schema) else { continue }
+    if let schema = name.schema { _ = try session.catalog.schema(schema) }
+    for schema in try session.catalog.searchedSchemas(for: name) {
       let tables = Set(image.tableOfForeignKey.values).sorted().compactMap { image.tables[$0] }
       let found = tables.filter { $0.schemaID == schema.id }.flatMap(\.foreignKeys).filter { $0.name == name.name }
       let triggers = image.allAttachments.filter {

@@ -29,7 +29,7 @@ final class PastAccess {
     for function in plan.called.sorted() where past.functions[function] != nil {
       if hasGained(function, session.roleID) { throw denial(function) }
     }
-    for schema in plan.routineSchemas.sorted() { try checkUsage(of: schema, session.roleID) }
+    for schema in plan.namedSchemas.sorted() { try checkUsage(of: schema, session.roleID) }
     // A view that is new or has changed may show more than its owner had allowed then.
     let isAsBefore = plan.views.keys.allSatisfy(isUnchanged) && plan.called.allSatisfy(isUnchanged)
     for reader in try readers() where past.roles[reader]?.isSuperuser != true {
@@ -76,7 +76,7 @@ final class PastAccess {
   private func hasGained(_ function: ObjectID, _ role: ObjectID) -> Bool {
     func mayCall(_ image: Image) -> Bool {
       image.privileges(of: role, on: function).contains(.execute)
-        && Self.mayUse(image.containers(of: function)[0], role, image)
+        && image.mayUse(schema: image.containers(of: function)[0], as: role)
     }
     let added = present.privileges(of: role, on: function).subtracting(past.privileges(of: role, on: function))
     return added.contains(.execute) || mayCall(present) && !mayCall(past)
@@ -91,12 +91,8 @@ final class PastAccess {
       && meaning.isUnchanged(past.views[id]?.query ?? past.functions[id]?.body ?? "")
   }
 
-  private static func mayUse(_ schema: ObjectID, _ role: ObjectID, _ image: Image) -> Bool {
-    image.isOpen(schema) || image.privileges(of: role, on: schema).contains(.usage)
-  }
-
   private func checkUsage(of schema: ObjectID, _ role: ObjectID) throws(SQLError) {
-    if !Self.mayUse(schema, role, past) { throw denial(schema) }
+    if !past.mayUse(schema: schema, as: role) { throw denial(schema) }
   }
 
   private func check(_ access: RequiredAccess, for role: ObjectID, _ plan: PlanDependencies) throws(SQLError) {

@@ -110,11 +110,8 @@ final class ExpressionPlan {
     // What is no expression may still be a query; if not, that fails with the same error.
     var planned =
       tree.onlyExpression == nil ? try planner.expression(tree, as: target) : try? planner.expression(tree, as: target)
-    let role = planner.image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
-    for schema in planned?.dependencies.routineSchemas ?? []
-    where !planner.image.isOpen(schema) && !planner.image.privileges(of: role, on: schema).contains(.usage) {
-      throw SQLError(
-        .insufficientPrivilege, "permission denied for schema \(planner.image.schemas[schema]?.name ?? "")")
+    for schema in planned?.dependencies.namedSchemas.sorted() ?? [] {
+      try planner.names.checkUsage(of: planner.image.schemas[schema])
     }
     if let refusal = planned?.dependencies.refusal { throw refusal }
     // Only a query can hide the writes of its VOLATILE functions from its STABLE ones.

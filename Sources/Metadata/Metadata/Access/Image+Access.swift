@@ -58,9 +58,23 @@ extension Image {
       || roles(of: role).contains { memberships[$0]?.contains { $0.roleID == other && $0.isAdmin } == true }
   }
 
-  /// Everybody may use a schema, database or type until something is granted or revoked on it. Applications of versions
-  /// without GRANT rely on it.
-  package func isOpen(_ id: ObjectID) -> Bool { grants[id]?.contains { $0.scope == .closed } != true }
+  /// Everybody may use a database, a type and some schemas until something is granted or revoked on them. Applications of
+  /// versions without GRANT rely on it.
+  package func isOpen(_ id: ObjectID) -> Bool { !wasClosed(id) && schemas[id].map(startsOpen) != false }
+
+  /// Whether something was granted or revoked on a schema, database or type.
+  package func wasClosed(_ id: ObjectID) -> Bool { grants[id]?.contains { $0.scope == .closed } == true }
+
+  /// True for `public`, temporary and system schemas, and those from before `FeatureLevel.closedSchemas`.
+  package func startsOpen(_ schema: SchemaDefinition) -> Bool {
+    schema.name == "public" || schema.session != nil || schema.id.isSystemSchema
+      || featureLevel < FeatureLevel.closedSchemas || isListed(schema.id, in: "sql.former_schemas")
+  }
+
+  /// Whether the role may look up names in the schema.
+  package func mayUse(schema id: ObjectID, as role: ObjectID) -> Bool {
+    isOpen(id) || id.isSystemSchema || privileges(of: role, on: id).contains(.usage)
+  }
 
   /// The schema and the database that an object is in. A schema or database is in itself.
   package func containers(of id: ObjectID) -> [ObjectID] {
@@ -159,6 +173,11 @@ extension Image {
       ?? views[id]?.columns.firstIndex { $0.name == name }.map { $0 + 1 }
     return attribute.map(PrivilegeScope.column)
   }
+}
+
+extension ObjectID {
+  /// Whether it is a schema that all databases share.
+  package var isSystemSchema: Bool { self == WellKnown.catalogSchema || self == WellKnown.informationSchema }
 }
 
 extension [PrivilegeGrant] {

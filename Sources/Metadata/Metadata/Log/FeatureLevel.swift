@@ -128,9 +128,16 @@ package enum FeatureLevel {
   package static let extendedKeys: UInt32 = 30
   /// A query that hides its transaction's latest changes sees their rows as of its snapshot, even if the writes saw newer ones.
   package static let hiddenWrites: UInt32 = 30
+  /// Other roles need a grant to use a new schema.
+  package static let closedSchemas: UInt32 = 30
 }
 
 extension Image {
+  /// Whether a setting lists the object as one that keeps its behavior from before an upgrade.
+  package func isListed(_ id: ObjectID, in setting: String) -> Bool {
+    settings[setting]?.split(separator: ",").contains { UInt32($0) == id.rawValue } == true
+  }
+
   /// `ColumnDefinition.keepsNegativeZero` for a new column of this type.
   package func keepsNegativeZero(_ type: SQLType) -> Bool {
     featureLevel >= FeatureLevel.exactValues && described(type).sqliteColumnType == "REAL"

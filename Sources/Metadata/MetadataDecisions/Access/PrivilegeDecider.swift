@@ -87,8 +87,8 @@ struct PrivilegeDecider {
   }
 
   /// Closes an open schema, database or type. PUBLIC keeps PostgreSQL's default privileges, unless they are withheld.
-  private func close(_ id: ObjectID, isWithheld: Bool = false) {
-    guard decision.image.featureLevel >= FeatureLevel.privileges, decision.image.isOpen(id),
+  func close(_ id: ObjectID, isWithheld: Bool = false) {
+    guard decision.image.featureLevel >= FeatureLevel.privileges, !decision.image.wasClosed(id),
       let target = decision.image.privilegeTarget(id),
       [.schema, .database, .type].contains(target)
     else { return }

@@ -19,6 +19,10 @@ extension ClusterDecider {
     if decision.image.featureLevel < FeatureLevel.revisedFunctions, level >= FeatureLevel.revisedFunctions {
       noteFormerObjects()
     }
+    if decision.image.featureLevel < FeatureLevel.closedSchemas, level >= FeatureLevel.closedSchemas {
+      let own = decision.image.schemas.values.filter { $0.name != "public" && $0.session == nil }.map(\.id)
+      list(own.filter { !$0.isSystemSchema && decision.image.isOpen($0) }, in: "sql.former_schemas")
+    }
     decision.emit(.featureLevelRaised(level))
     if bringsEpochs { try EpochDecider(decision).beginAll() }
   }

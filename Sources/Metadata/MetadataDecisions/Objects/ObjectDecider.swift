@@ -80,7 +80,10 @@ struct ObjectDecider {
       guard schema.id != WellKnown.catalogSchema, schema.id != WellKnown.informationSchema else {
         throw Rejection(.insufficientPrivilege, "cannot rename schema \"\(schema.name)\": the system needs it")
       }
+      let wasOpen = decision.image.startsOpen(schema)
       schema.name = name
+      // Who may use it must not change with the name `public`.
+      if decision.image.startsOpen(schema) != wasOpen { PrivilegeDecider(decision).close(schema.id) }
     case .owner(let owner):
       try decision.checkRole(owner)
       guard owner != schema.ownerID else { return }

@@ -39,6 +39,7 @@ extension Analyzer {
         .featureNotSupported, "cross-database references are not implemented: \"\(parts)\"", at: name.location)
     }
     if let table = transitionTable(name) { return .virtual(table) }
+    try lookUp(schema: name.schema, at: name.location)
     for schema in schema(of: name).map({ [$0] }) ?? effectiveSearchPath {
       if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) {
         dependencies.readsMySQLSystemViews = true
@@ -51,6 +52,7 @@ extension Analyzer {
       }
       if let virtual = SystemRelations.relation(schema: schema, name: name.name) { return .virtual(virtual) }
       guard let stored = storedRelation(name.name, in: schema) else { continue }
+      requireUsage(of: stored.schemaID)
       if name.isSelectedPartition, let new = MySQLTable.warning(forNamed: stored), !warnings.contains(new) {
         warnings.append(new)
       }

@@ -108,8 +108,8 @@ final class Analyzer: AnalyzerPart {
     let variables = planner.session.variables
     routine = Routine(variables: variables)
     context = TextContext(
-      text: text, storedDepth: planner.readsStoredText ? 0 : nil, viewOwner: variables?.ruleOwner,
-      formerGeneration: planner.formerGeneration ?? variables?.formerGeneration)
+      text: text, storedDepth: planner.readsStoredText ? 0 : nil, checksUsage: planner.checksUsage && text != nil,
+      viewOwner: variables?.ruleOwner, formerGeneration: planner.formerGeneration ?? variables?.formerGeneration)
     if notesNames { resolvedNames = ResolvedNames() }
     dependencies.modes = SessionModes(settings: planner.session.settings)
   }
@@ -126,7 +126,7 @@ final class Analyzer: AnalyzerPart {
 
   /// Begins text from the catalog, which has no positions. Returns the argument for `leave`.
   func enterCatalogText(as kind: ClauseKind) -> (TextContext, ClauseKind) {
-    defer { (context.text, clause) = (nil, kind) }
+    defer { (context.text, context.checksUsage, clause) = (nil, false, kind) }
     return (context, clause)
   }
 

@@ -10,6 +10,8 @@ struct TextContext {
   var depth = 0
   /// The `depth` at which a `StoredExpression` is being analysed.
   var storedDepth: Int?
+  /// Whether it is a client's text, and the planner `checksUsage`.
+  var checksUsage = false
   var viewOwner: ObjectID?
   /// The `viewOwner` of the nearest view around this one that has one.
   var outerViewOwner: ObjectID?

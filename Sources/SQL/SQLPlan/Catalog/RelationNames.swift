@@ -2,10 +2,12 @@ import SQLTypes
 
 /// Relation names as text: `t`, `public.t`, `"My Table"`, or an oid.
 package enum RelationNames {
+  /// - Parameter isStored: the name needs no USAGE on its schema.
   /// - Throws: 42P01 if there is no such relation, 42602 if the text is not a valid name.
-  package static func oid(_ text: String, _ names: SessionNames) throws(SQLError) -> UInt32 {
+  package static func oid(_ text: String, _ names: SessionNames, isStored: Bool = false) throws(SQLError) -> UInt32 {
     if let oid = UInt32(text) { return oid }
     let parts = try parts(text)
+    if !isStored { try names.checkUsage(of: parts.dropLast().last.flatMap(names.image.schema)) }
     let found =
       parts.count == 1
       ? names.visibleRelationOID(parts[0])

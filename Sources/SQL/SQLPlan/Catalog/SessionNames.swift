@@ -46,6 +46,13 @@ package final class SessionNames: Sendable {
     return (named.contains("pg_catalog") ? named : ["pg_catalog"] + named).filter { schemaOID(named: $0) != 0 }
   }
 
+  /// Throws 42501 unless the session's role may look up names in the schema.
+  package func checkUsage(of schema: SchemaDefinition?) throws(SQLError) {
+    let role = image.role(named: session.user)?.id ?? ObjectID(rawValue: 0)
+    guard let schema, !image.mayUse(schema: schema.id, as: role) else { return }
+    throw SQLError(.insufficientPrivilege, "permission denied for schema \(schema.name)")
+  }
+
   /// The oid of a relation, including system relations, by schema and name.
   package func relationOID(schema: String, name: String) -> UInt32? {
     if let system = SystemRelations.relation(schema: schema, name: name) { return system.oid }

@@ -17,6 +17,8 @@ package struct Planner: Sendable {
   package var parse: Parse
   /// For plans that route rows by expressions.
   package var evaluate: Evaluate?
+  /// Whether the analysis refuses the schemas that the session's role may not use. Each execution checks them too.
+  package var checksUsage = false
   /// Set only for `planCopyFrom`.
   package var verbatim: VerbatimCopy?
   /// Set only for `analyzeOnLoop`.
@@ -51,7 +53,7 @@ package struct Planner: Sendable {
     self.parse = parse
   }
 
-  var names: SessionNames { SessionNames(image: image, session: session) }
+  package var names: SessionNames { SessionNames(image: image, session: session) }
 
   /// Plans SELECT, VALUES, INSERT, UPDATE and DELETE.
   ///

@@ -33,8 +33,7 @@ extension Image {
 
   /// Whether the object is older than `FeatureLevel.exactValues`.
   func isFormer(_ id: ObjectID, listedIn setting: String) -> Bool {
-    let former = settings[setting]?.split(separator: ",") ?? []
-    return featureLevel < FeatureLevel.exactValues || former.contains { UInt32($0) == id.rawValue }
+    featureLevel < FeatureLevel.exactValues || isListed(id, in: setting)
   }
 
   /// The index that has all keys equal to those of this one. Two spellings of a partition key may lead to different partitions.

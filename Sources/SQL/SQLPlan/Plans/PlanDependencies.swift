@@ -84,8 +84,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var clockLiteral: ClockLiteral?
   /// Those that are VOLATILE, and the VOLATILE ones that the others may call.
   package var volatileRoutines: Set<ObjectID> = []
-  /// The schemas of those that the statement names itself.
-  package var routineSchemas: Set<ObjectID> = []
+  /// The schemas of the objects that the statement names itself. Its role needs USAGE on them.
+  package var namedSchemas: Set<ObjectID> = []
   package var grants: [ObjectID: [PrivilegeGrant]] = [:]
   /// With row security: the user that the plan is for, the roles that policies were chosen for, and a table that they hold for.
   package var user: String?
@@ -152,7 +152,7 @@ package struct PlanDependencies: Sendable, Hashable {
     merge(\.grants)
     merge(\.roles)
     for path in [
-      \Self.sequences, \.advancedSequences, \.called, \.volatileRoutines, \.routineSchemas, \.filteredByRows,
+      \Self.sequences, \.advancedSequences, \.called, \.volatileRoutines, \.namedSchemas, \.filteredByRows,
     ] {
       self[keyPath: path].formUnion(other[keyPath: path])
     }

@@ -1,4 +1,5 @@
 import Metadata
+import SQLTree
 import SQLTypes
 
 /// What a statement does with a relation that it names. Plans only record it: each execution checks it against the
@@ -24,6 +25,23 @@ package struct RequiredAccess: Sendable, Hashable {
 }
 
 extension Analyzer {
+  /// Records that the statement names an object of this schema. The names of stored definitions are not checked again.
+  func requireUsage(of schema: ObjectID) {
+    guard context.depth == routine.depth, !planner.readsStoredText, routine.variables?.isBound != true,
+      routine.variables?.ruleOwner == nil,
+      context.checksUsage || context.text != nil || ![.defaultValue, .generation, .check].contains(clause)
+    else { return }
+    dependencies.namedSchemas.insert(schema)
+  }
+
+  /// The same for the schema of a qualified name. In a client's text it throws 42501 at once, because a definition never runs.
+  func lookUp(schema name: String?, at location: SourceLocation) throws(SQLError) {
+    guard mysql == nil, let name, let schema = planner.image.schema(named: name) else { return }
+    requireUsage(of: schema.id)
+    guard context.checksUsage, dependencies.namedSchemas.contains(schema.id) else { return }
+    do { try planner.names.checkUsage(of: schema) } catch { throw error.at(position(location)) }
+  }
+
   /// Begins to record what the statement does with an entry of the range table.
   func guardAccess(to entry: Int, _ relation: ObjectID, _ privileges: Privileges) {
     origins[entry].accessPlace = dependencies.access.count

@@ -78,6 +78,7 @@ extension ExpressionAnalyzer {
         || analyzer.context.depth == analyzer.routine.depth
           && (!analyzer.readsStoredText || catalog.functions(named: call.name[0]).isEmpty)
     else { return nil }
+    try analyzer.lookUp(schema: call.name.dropLast().last, at: call.location)
     let known = routines(named: call.name).filter(\.isRoutine)
     guard !known.isEmpty, !call.isStar, !call.isDistinct, call.over == nil, call.orderBy.isEmpty, call.filter == nil
     else { return nil }
@@ -140,9 +141,7 @@ extension ExpressionAnalyzer {
   func noteCall(of function: FunctionDefinition, at location: SourceLocation) {
     analyzer.dependencies.called.insert(function.id)
     analyzer.noteName { $0.functions.insert(function.id) }
-    if analyzer.context.depth == analyzer.routine.depth, analyzer.clause != .defaultValue, function.kind != "cast" {
-      analyzer.dependencies.routineSchemas.insert(function.schemaID)
-    }
+    if function.kind != "cast" { analyzer.requireUsage(of: function.schemaID) }
     analyzer.noteName { $0.routines[location] = function.id }
   }
 

@@ -94,6 +94,7 @@ extension ExpressionAnalyzer {
   func collation(_ name: QualifiedName, at location: SourceLocation = -1) throws(SQLError) -> TextCollation {
     let last = name.last ?? ""
     if isBuiltIn(name), let known = try? TextCollation(named: last) { return planner.image.available(known) }
+    try analyzer.lookUp(schema: name.dropLast().last, at: location)
     let stored = FunctionDefinition.collationPrefix + last
     var known = routines(named: name.dropLast() + [stored])
     if name.count == 1, analyzer.readsStoredText || known.isEmpty && analyzer.mayReadStoredText {

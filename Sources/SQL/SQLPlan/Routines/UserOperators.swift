@@ -102,6 +102,7 @@ struct UserOperators: AnalyzerPart {
       guard operands.count == 2, case (.row, .row) = (operands[0], operands[1]) else { return nil }
       return try implied(name, operands[0], operands[1], at: location)
     }
+    try analyzer.lookUp(schema: name.dropLast().last, at: location)
     expressions.noteCall(of: function, at: name.count > 1 ? -1 : location)
     return try expressions.value(
       of: expressions.bind(function, operands, to: Array(operands.indices), chosen, at: location), at: location)

@@ -50,7 +50,7 @@ package struct ComputedCheck: Sendable {
       checks.append(ComputedCheck(name: check.name, condition: condition, tables: tables))
     }
     // Volatile routines count as the statement's own, so they see its earlier rows.
-    stored.analyzer.dependencies.routineSchemas = []
+    stored.analyzer.dependencies.namedSchemas = []
     statement.dependencies.formUnion(stored.analyzer.dependencies)
     return checks
   }

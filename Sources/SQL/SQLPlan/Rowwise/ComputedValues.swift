@@ -62,7 +62,7 @@ package struct ComputedValues: Sendable {
     indexPositions = wanted.map { table.position(ofValue: $0.number) }
     guard !isEmpty else { return }
     var needed = stored.analyzer.dependencies
-    (needed.routineSchemas, needed.volatileRoutines) = ([], [])
+    (needed.namedSchemas, needed.volatileRoutines) = ([], [])
     statement.dependencies.formUnion(needed)
   }
 }

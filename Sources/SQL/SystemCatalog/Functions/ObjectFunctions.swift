@@ -94,6 +94,7 @@ struct ObjectFunctions {
     guard parts.count <= count, zip(words, words.dropFirst()).allSatisfy({ $0.last == "." || $1.first == "." }) else {
       throw SQLError(.invalidName, "invalid name syntax")
     }
+    try view.names.checkUsage(of: parts.dropLast().last.flatMap(view.image.schema))
     return parts
   }
 

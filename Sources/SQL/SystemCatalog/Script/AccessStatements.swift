@@ -66,7 +66,7 @@ struct AccessStatements: CatalogPart {
       + (name.hasSuffix("(*)") ? name.dropLast(2) + ")" : name)
     let phase: ScriptStatement.Phase = target == .schema ? .schemaGrants : .grants
     let initial = PrivilegeGrant(objectID: object.id, grantee: nil, privileges: .execute)
-    let revokes = target == .function ? !grants.contains(initial) : !image.isOpen(object.id)
+    let revokes = target == .function ? !grants.contains(initial) : image.wasClosed(object.id)
     var all = phase.statements(revokes ? ["REVOKE ALL ON \(subject) FROM PUBLIC"] : [])
     let supported = image.supportedGrants(on: object.id).filter(grants.contains)
     for grant in supported + grants.filter({ !supported.contains($0) }) where grant != initial {

@@ -87,6 +87,12 @@ package struct SchemaScript {
     let parts = PartStatements(objects, incomplete: order.incomplete, pinsShards: pinsShards)
     let attached = (order.ordered + [.database(database)]).flatMap { $0.attached(in: image) }
     var all = (schemas + order.ordered).flatMap(parts.statements(of:))
+    // An open schema starts closed when it is created again.
+    for schema in schemas.compactMap({ image.schemas[$0.id] })
+    where image.featureLevel >= FeatureLevel.closedSchemas && image.isOpen(schema.id) && schema.name != "public" {
+      let grant = "GRANT USAGE ON SCHEMA \(Quoting.name(schema.name)) TO PUBLIC"
+      all.append(ScriptStatement(phase: .schemaGrants, sql: grant))
+    }
     if image.schemaNames["public"] == nil {
       all.append(ScriptStatement(phase: .objects, sql: "DROP SCHEMA IF EXISTS public"))
     }
@@ -99,9 +105,4 @@ package struct SchemaScript {
     statements.map { $0 + ($0.split(separator: "\n").last?.contains("--") == true ? "\n;\n" : ";\n") }.joined(
       separator: "\n")
   }
-}
-
-extension ObjectID {
-  /// Whether it is a schema that all databases share.
-  var isSystemSchema: Bool { self == WellKnown.catalogSchema || self == WellKnown.informationSchema }
 }

@@ -10,10 +10,10 @@ struct ScriptStatement {
     case foreignKeys
     /// Before the triggers, which DISABLE TRIGGER ALL would disable too.
     case properties
-    case attachments, publishedTables, comments, memberships, owners, grants
-    /// A grant closes its schema to other roles, and the grantors of its objects need to use it first.
+    case attachments, publishedTables, comments, memberships, owners
+    /// First, because the grantors of a schema's objects need to use it.
     case schemaGrants
-    case defaultPrivileges
+    case grants, defaultPrivileges
     /// Settings, and attributes of roles.
     case cluster
     /// Last, because they can take away what the role that runs the script needs.

@@ -7,6 +7,7 @@ extension TypeResolver {
   /// The type with a name, including its modifier: 42704 if there is none.
   func type(_ name: TypeName) throws(SQLError) -> SQLType {
     let words = name.name
+    try analyzer.lookUp(schema: words.dropLast().last, at: name.location)
     if let type = try userType(name) { return type }
     if let type = try rowType(name) { return type }
     guard let last = words.last, words.count == 1 || words[0] == "pg_catalog" else {
