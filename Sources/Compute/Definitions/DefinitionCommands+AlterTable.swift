@@ -397,7 +397,7 @@ extension DefinitionCommands {
       case .index(let parent) = try session.catalog.relation(whole)
     else { throw SQLError(.wrongObjectType, "\"\(part.name)\" is not an index") }
     guard let inherited = session.image.indexes(of: index.tableID).first(where: { $0.parentID == parent.id }),
-      inherited.parts == index.parts, inherited.isUnique == index.isUnique, inherited.options == index.options
+      inherited.isDefined(like: index)
     else {
       throw SQLError(
         .invalidObjectDefinition, "cannot attach index \"\(index.name)\" as a partition of index \"\(parent.name)\"",

@@ -75,7 +75,7 @@ extension DefinitionCommands {
       guard let key = written.collatedKey else { return table.type(of: part) }
       return try? planner.indexExpression(key, .key, of: table, text: text, allowsRoutines: true).type
     }
-    IndexWarning.unordered(sorted).map(session.report)
+    IndexWarning.unordered(sorted, session.image).map(session.report)
   }
 
   private func createInBlock(_ statement: CreateIndexStatement, text: String, _ scope: StatementScope)
@@ -214,8 +214,13 @@ extension DefinitionCommands {
     if let key = part.collatedKey {
       let collated = try planner.indexExpression(
         key, .key, of: table, text: text, allowsRoutines: statement.operators.isEmpty)
-      // No index has a language's order, so the collation matters only if it finds other texts equal.
-      if collated.type.folding != type.withoutDomain.folding { (result.column, result.expression) = (0, collated) }
+      if collated.type.folding != type.withoutDomain.folding {
+        (result.column, result.expression) = (0, collated)
+      } else if session.image.featureLevel >= FeatureLevel.languageIndexes, !type.isFolded,
+        collated.type.collation != type.collation ?? type.withoutDomain.collation ?? .standard
+      {
+        result.collation = collated.type.collation
+      }
     }
     result.operatorClass = try OperatorClasses.checked(
       part.operatorClass, for: type, method: statement.method,

@@ -25,14 +25,15 @@ enum IndexWarning {
     return .notice("no query uses such an index of access method \"\(index.options.method)\" yet", detail: reason)
   }
 
-  /// For a B-tree with keys of these types; nil unless one has a language's order.
-  static func unordered(_ types: [SQLType]) -> SQLNotice? {
-    guard let collation = types.compactMap(\.withoutDomain.collation).first(where: { $0.locale != nil }) else {
+  /// For a B-tree with keys of these types; nil unless one has a language's order that the index lacks.
+  static func unordered(_ types: [SQLType], _ image: Image) -> SQLNotice? {
+    let unsorted = types.filter { $0.isOrderedByParts || image.featureLevel < FeatureLevel.languageIndexes }
+    guard let collation = unsorted.compactMap(\.withoutDomain.collation).first(where: { $0.locale != nil }) else {
       return nil
     }
     return .notice(
       "the index does not speed up ORDER BY or ranges under collation \"\(collation.name)\"",
-      detail: "Indexes sort texts by code point. Searches with = can use the index.")
+      detail: "It sorts these values by code point. Searches with = can use the index.")
   }
 }
 

@@ -107,7 +107,7 @@ struct InlinedFunctions {
     return changed
   }
 
-  /// REINDEX: computes stored values again, and builds the indexes again that lack key tables, or whose functions have changed.
+  /// REINDEX: computes stored values again, and builds the indexes again that lack a part, or whose functions have changed.
   func reindex(_ indexes: [IndexDefinition]) async throws(SQLError) {
     for id in Set(indexes.map(\.tableID)).sorted() { try await renewGeneratedColumns(of: id) }
     try await session.definitions.computedValues.refill(indexes)
@@ -160,7 +160,7 @@ struct InlinedFunctions {
     }
   }
 
-  /// The index with the present bodies of its functions and all its key tables; nil if it has them already.
+  /// The index with the present bodies of its functions, its key tables and its languages' order; nil if it has them already.
   private func renewed(_ id: ObjectID) throws(SQLError) -> IndexDraft? {
     guard let index = session.image.indexes[id], let table = session.image.tables[index.tableID] else { return nil }
     let planner = session.state.alterationPlanner(session.image).forStoredText
@@ -185,7 +185,11 @@ struct InlinedFunctions {
     for place in parts.indices { parts[place].expression = try translated(parts[place].expression, .key) }
     options.condition = try translated(options.condition, .condition)
     // A new index would lack the stored values.
-    if index.computedValues.isEmpty { options.extendKeys(of: parts, table, session.image) }
+    if index.computedValues.isEmpty {
+      options.extendKeys(of: parts, table, session.image)
+      // A foreign key may depend on a unique index, which then cannot be dropped.
+      if !index.isUnique { options.defaultCollation = session.image.defaultCollation(for: index, on: table) }
+    }
     guard parts != index.parts || options != index.options else { return nil }
     return IndexDraft(name: index.name, tableID: table.id, parts: parts, isUnique: index.isUnique, options: options)
   }

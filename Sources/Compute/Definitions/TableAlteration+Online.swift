@@ -102,9 +102,12 @@ enum LargeTables {
     // Without a key, rows could not be found again while they are copied.
     if newKey.isEmpty, !oldKey.isEmpty { return false }
     let known = Set(old.conversions.map(\.recordIndex))
-    let indexes = Set(before.indexes(of: old.id).map(\.id))
+    func isBuilt(_ index: IndexDefinition) -> Bool {
+      guard let former = before.indexes[index.id] else { return index.options.isOrdered }
+      return ![[], former.languages(in: old)].contains(index.languages(in: new))
+    }
     return oldKey != newKey || new.conversions.contains { !known.contains($0.recordIndex) }
-      || after.indexes(of: new.id).contains { !indexes.contains($0.id) && $0.options.isOrdered }
+      || after.indexes(of: new.id).contains(where: isBuilt)
   }
 }
 

@@ -24,6 +24,15 @@ static inline int kunlog_collator_compare(
   return U_ICU_ENTRY_POINT_RENAME(ucol_strcollUTF8)(collator, left, leftBytes, right, rightBytes, &status);
 }
 
+void U_ICU_ENTRY_POINT_RENAME(u_getVersion)(uint8_t *version);
+
+// The version of the loaded library, a byte for each of its first three numbers.
+static inline int32_t kunlog_icu_version(void) {
+  uint8_t version[4];
+  U_ICU_ENTRY_POINT_RENAME(u_getVersion)(version);
+  return version[0] << 16 | version[1] << 8 | version[2];
+}
+
 struct kunlog_transliterator;
 struct kunlog_transliterator *U_ICU_ENTRY_POINT_RENAME(utrans_openU)(
     const uint16_t *id, int32_t length, int direction, const uint16_t *rules, int32_t rulesLength, void *parseError, int *status);

@@ -65,6 +65,11 @@ enum NeededCollations {
   }
 }
 
+extension SQLiteDatabase {
+  /// Changes whenever the order of a language may have changed. It is never 0.
+  package static let languageVersion = Int64(kunlog_icu_version())
+}
+
 /// Unchecked: comparing does not change ICU's collator.
 private final class Collator: @unchecked Sendable {
   private let pointer: OpaquePointer

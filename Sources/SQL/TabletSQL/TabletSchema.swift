@@ -18,6 +18,10 @@ package enum TabletSchema {
   /// The name of an index in its tablet's file.
   package static func indexName(_ id: ObjectID) -> String { "i\(id.rawValue)" }
 
+  /// The name of an index's second B-tree: see `IndexDefinition.languages`.
+  package static func sortedName(_ id: ObjectID) -> String { indexName(id) + sortedSuffix }
+  package static let sortedSuffix = "_sorted"
+
   /// The inverse of `indexName`.
   package static func indexID(_ name: some StringProtocol) -> ObjectID? {
     guard name.first == "i", let number = UInt32(name.dropFirst()) else { return nil }
@@ -51,7 +55,7 @@ package enum TabletSchema {
   {
     let key = keyColumns(table, indexes: indexes)
     return [tableStatement(id, table, indexes: indexes)]
-      + indexes.filter { !$0.isRowKey }.flatMap { indexStatements(id, table, $0, key: key) }
+      + indexes.flatMap { indexStatements(id, table, $0, key: key) }
   }
 
   /// The columns that identify a row, in the table's order.
@@ -109,9 +113,7 @@ package enum TabletSchema {
   package static func indexStatements(
     _ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition, key: [String]
   ) -> [String] {
-    let create = indexStatement(id, table, index)
-      .replacing(" IF NOT EXISTS ", with: " IF NOT EXISTS main.", maxReplacements: 1)
-    return [create]
+    trees(id, table, index).map(\.creation)
       + KeyTable.tables(of: index, in: table).flatMap {
         [$0.creation(table, key: key), $0.filling(id, key: key)]
           + $0.triggers(id, table, key: key)
@@ -126,19 +128,40 @@ package enum TabletSchema {
   /// In the text of an index that is not unique for SQLite, but whose values are locked as if it were.
   package static let deferrableMark = "/* deferrable */"
 
-  /// The statement that creates SQLite's index.
-  package static func indexStatement(_ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition) -> String {
-    let parts = index.parts.map { part in
-      let key = keyText(part, table)
-      return part.isDescending ? key + " DESC" : key
-    }
+  /// An index of SQLite.
+  package struct Tree {
+    package let name: String
+    /// As SQLite's schema has it.
+    package let text: String
+
+    /// The statement that creates it, unless it exists.
+    package var creation: String { text.replacing(" INDEX ", with: " INDEX IF NOT EXISTS main.", maxReplacements: 1) }
+  }
+
+  /// SQLite's indexes for an index: its own, unless the rows are stored by it, and the one in the order of its languages.
+  package static func trees(_ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition) -> [Tree] {
     var condition = index.options.condition.map { " WHERE \($0.storageExpression)" } ?? ""
     // SQLite has no index for the operators of GIN and GiST. Such an index stays empty; see `KeyTable`.
     if !index.options.isOrdered { condition = " " + emptyCondition }
-    return
-      "CREATE \(index.isAlwaysUnique ? "UNIQUE " : "")INDEX IF NOT EXISTS \(quoted(indexName(index.id))) "
-      + (index.options.deferral == nil || !index.isUnique ? "" : deferrableMark + " ")
-      + "ON \(quoted(tableName(id))) (\(parts.joined(separator: ", ")))" + condition
+    func target(_ keys: [String]) -> String {
+      let parts = zip(keys, index.parts).map { $1.isDescending ? $0 + " DESC" : $0 }
+      return "ON \(quoted(tableName(id))) (\(parts.joined(separator: ", ")))" + condition
+    }
+    let keys = index.parts.map { keyText($0, table) }
+    var trees: [Tree] = []
+    if !index.isRowKey {
+      let (name, kind) = (indexName(index.id), index.isAlwaysUnique ? "UNIQUE INDEX" : "INDEX")
+      let mark = index.options.deferral == nil || !index.isUnique ? "" : deferrableMark + " "
+      trees.append(Tree(name: name, text: "CREATE \(kind) \(quoted(name)) " + mark + target(keys)))
+    }
+    if case let languages = index.languages(in: table), !languages.isEmpty {
+      let name = sortedName(index.id)
+      let sorted = zip(keys, languages).map { key, language in
+        language.map { "(\(key)) COLLATE \($0.sqliteLanguageName)" } ?? key
+      }
+      trees.append(Tree(name: name, text: "CREATE INDEX \(quoted(name)) " + target(sorted)))
+    }
+    return trees
   }
 
   /// The text of an index's key part, also for ON CONFLICT.

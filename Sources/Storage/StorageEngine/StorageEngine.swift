@@ -302,6 +302,8 @@ package struct TabletSummary: Sendable, Hashable {
   package var refusals: [TabletPart: String]
   /// Whether it listed its changes for a copy (`TabletChange.beginShadow`) when it was opened.
   package var notesChanges = false
+  /// Whether another version of ICU has sorted some of its indexes. The engine mends that before it uses the tablet.
+  package var hasOutdatedOrder = false
   /// How many `TabletConflict`s it has. With any, the tablet is set aside.
   package var conflicts = 0
   /// Whether statements may read and write it.

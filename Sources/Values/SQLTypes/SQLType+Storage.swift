@@ -56,7 +56,7 @@ extension SQLType {
   package var sqliteOrderCollation: String? {
     if let collation {
       if !isOrderedByParts {
-        if collation.locale != nil { return "\(Self.localeCollationPrefix)\(collation.oid)" }
+        if collation.locale != nil { return collation.sqliteLanguageName }
       } else if case let parts = orderCollations(default: collation), parts.contains(where: { $0.locale != nil }) {
         return Self.localeCollationPrefix + parts.map { "\($0.oid)_" }.joined() + argument.filter { $0 != "'" }
       }
@@ -144,6 +144,9 @@ extension SQLType {
 }
 
 extension TextCollation {
+  /// SQLite's name for a collation that has a `locale`.
+  package var sqliteLanguageName: String { "\(SQLType.localeCollationPrefix)\(oid)" }
+
   /// The folded collation that has this name in SQLite.
   package init?(sqliteName name: String) {
     guard name.hasPrefix(SQLType.foldedCollation) else { return nil }

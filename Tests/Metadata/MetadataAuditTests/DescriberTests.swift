@@ -107,11 +107,11 @@ struct DescriberTests {
       index().parts[0],
       [
         { $0.column = 2 }, { $0.isDescending = true }, { $0.nullsFirst = true }, { $0.expression = expression },
-        { $0.operatorClass = "x" },
+        { $0.operatorClass = "x" }, { $0.collation = .binary },
       ]
     ) { describe(.index(index($0))) }
     check(
-      IndexOptions(), ignoring: ["hasTypedKeys", "hasExtendedKeys"],
+      IndexOptions(), ignoring: ["hasTypedKeys", "hasExtendedKeys", "defaultCollation"],
       [
         { $0.method = "gin" }, { $0.includedColumns = [2] }, { $0.condition = expression },
         { $0.deferral = .initiallyDeferred }, { $0.nullsAreEqual = true }, { $0.exclusion = ["="] },

@@ -192,6 +192,8 @@ package struct IndexDefinition: Sendable, Hashable {
     package var expression: IndexExpression?
     /// nil: the type's default.
     package var operatorClass: String?
+    /// What COLLATE names, unless the key has that collation anyway. Since feature level 30.
+    package var collation: TextCollation?
     /// Stands before the operator class of a trigram index that knows only ASCII letters.
     package static let asciiMark = "ascii "
     /// The operator class as SQL names it.

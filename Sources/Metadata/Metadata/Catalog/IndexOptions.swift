@@ -42,6 +42,8 @@ package struct IndexOptions: Sendable, Hashable {
   package var hasTypedKeys = false
   /// Whether tablets have keys for its ranges, and also if it is partial. Older indexes have no such keys.
   package var hasExtendedKeys = false
+  /// Set if tablets also sort it by languages: the collation of texts without their own. See `IndexDefinition.languages`.
+  package var defaultCollation: TextCollation?
   /// NULLS NOT DISTINCT, of a unique index.
   package var nullsAreEqual = false
   /// Of an exclusion constraint: for each part, the operator by which two rows must not agree.
@@ -95,7 +97,7 @@ extension IndexDefinition.Part {
   /// The operator class by which tablets recognize a range or a multirange.
   package static let rangeClass = "range_ops"
 
-  fileprivate var isPlain: Bool { expression == nil && operatorClass == nil }
+  fileprivate var isPlain: Bool { expression == nil && operatorClass == nil && collation == nil }
 }
 
 extension SQLType {

@@ -93,6 +93,9 @@ extension TableDefinition {
 extension IndexDefinition {
   fileprivate var featureLevel: UInt32 {
     if options.hasExtendedKeys { return FeatureLevel.extendedKeys }
+    if options.defaultCollation != nil || parts.contains(where: { $0.collation != nil }) {
+      return FeatureLevel.languageIndexes
+    }
     if !computedValues.isEmpty { return FeatureLevel.computedValues }
     if options.hasTypedKeys || options.hasOwnConflicts || !options.parameters.isEmpty { return FeatureLevel.textSearch }
     if options.deferral != nil { return FeatureLevel.keyOptions }

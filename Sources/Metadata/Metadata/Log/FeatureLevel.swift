@@ -126,6 +126,8 @@ package enum FeatureLevel {
 
   /// Key tables for indexes of ranges, and for partial GIN and GiST indexes.
   package static let extendedKeys: UInt32 = 30
+  /// Indexes keep their COLLATE clauses, and have a second B-tree in the order of a language.
+  package static let languageIndexes: UInt32 = 30
   /// A query that hides its transaction's latest changes sees their rows as of its snapshot, even if the writes saw newer ones.
   package static let hiddenWrites: UInt32 = 30
   /// Other roles need a grant to use a new schema.

@@ -111,6 +111,7 @@ extension Describer {
     let options = index.options
     let columns = index.parts.map { part in
       var text = part.expression?.shown ?? names.column(at: part.column, of: index.tableID)
+      if let collation = part.collation { text += " collate " + collation.name }
       if let name = part.shownOperatorClass { text += " " + name }
       if part.isDescending { text += " desc" }
       if part.nullsFirst != part.isDescending { text += part.nullsFirst ? " nulls first" : " nulls last" }

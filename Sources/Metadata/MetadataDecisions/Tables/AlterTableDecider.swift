@@ -289,6 +289,12 @@ struct AlterTableDecider {
       let kept = Set(older).sorted().suffix(ColumnConversion.maximumRecords)
       table.conversions.removeAll { $0.recordIndex != 0 && !kept.contains($0.recordIndex) }
     }
+    // Another length alone must not make tablets build the trees that an older index lacks.
+    if expression != nil || type.collation != table.columns[position - 1].type.collation
+      || type.oid != table.columns[position - 1].type.oid
+    {
+      IndexDecider(decision).sortByLanguage(column: position, of: table.id)
+    }
   }
 
   private func setIdentity(

@@ -40,9 +40,10 @@ struct IndexDecider {
     constraint: IndexDefinition.Constraint?, parentID: ObjectID?, options: IndexOptions = IndexOptions()
   ) throws(Rejection) {
     if isUnique { try TableDecider(decision).checkUniqueness(on: table, parts: parts, constraint: constraint) }
-    let index = IndexDefinition(
+    var index = IndexDefinition(
       id: decision.nextID, schemaID: table.schemaID, name: name, tableID: table.id, parts: parts, isUnique: isUnique,
       constraint: constraint, parentID: parentID, options: options)
+    index.options.defaultCollation = decision.image.defaultCollation(for: index, on: table)
     if index.isConstraint { TableFactDecider(decision).removeOrphanedComments(of: table.id) }
     decision.emit(.indexCreated(index))
     for partition in decision.image.partitions(of: table.id) { try attach(index, to: partition) }
@@ -52,8 +53,7 @@ struct IndexDecider {
   @discardableResult
   func attach(_ index: IndexDefinition, to partition: TableDefinition) throws(Rejection) -> Bool {
     let like = decision.image.indexes(of: partition.id).first {
-      $0.parentID == nil && $0.parts == index.parts && $0.isUnique == index.isUnique
-        && $0.constraint == index.constraint && $0.options == index.options
+      $0.parentID == nil && $0.constraint == index.constraint && $0.isDefined(like: index)
     }
     if var like, decision.image.featureLevel >= FeatureLevel.definitions {
       like.parentID = index.id
@@ -69,6 +69,18 @@ struct IndexDecider {
       on: partition, name: name, parts: index.parts, isUnique: index.isUnique, constraint: index.constraint,
       parentID: index.id, options: index.options)
     return true
+  }
+
+  /// Lets the indexes of a column follow its new collation.
+  func sortByLanguage(column: Int, of id: ObjectID) {
+    for var index in decision.image.indexes(ofFamily: id) where index.parts.contains(where: { $0.column == column }) {
+      guard let table = decision.image.tables[index.tableID],
+        case let collation = decision.image.defaultCollation(for: index, on: table),
+        collation != index.options.defaultCollation
+      else { continue }
+      index.options.defaultCollation = collation
+      decision.emit(.indexAltered(index))
+    }
   }
 
   func generatedIndexName(

@@ -215,6 +215,7 @@ extension IndexDefinition.Part {
       $0.nullsFirst = nullsFirst
       if let expression { $0.expression = expression.wire }
       $0.operatorClass = operatorClass ?? ""
+      $0.collationOid = UInt32(collation?.oid ?? 0)
     }
   }
 
@@ -224,6 +225,7 @@ extension IndexDefinition.Part {
       column: Int(wire.column), isDescending: wire.descending, nullsFirst: wire.nullsFirst,
       expression: wire.hasExpression ? IndexExpression(wire: wire.expression) : nil,
       operatorClass: nonEmpty(wire.operatorClass))
+    if wire.collationOid != 0 { collation = TextCollation(oid: UInt16(clamping: wire.collationOid)) }
   }
 }
 

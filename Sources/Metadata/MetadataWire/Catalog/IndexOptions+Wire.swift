@@ -30,6 +30,7 @@ extension IndexOptions {
       if let condition { $0.condition = condition.wire }
       $0.deferral = Deferral.wire(deferral)
       ($0.typedKeys, $0.extendedKeys) = (hasTypedKeys, hasExtendedKeys)
+      $0.defaultCollationOid = UInt32(defaultCollation?.oid ?? 0)
       ($0.nullsAreEqual, $0.exclusion, $0.parameters) = (nullsAreEqual, exclusion, parameters)
     }
   }
@@ -41,6 +42,9 @@ extension IndexOptions {
       condition: wire.hasCondition ? IndexExpression(wire: wire.condition) : nil,
       deferral: Deferral(rawValue: wire.deferral.rawValue))
     (hasTypedKeys, hasExtendedKeys) = (wire.typedKeys, wire.extendedKeys)
+    if wire.defaultCollationOid != 0 {
+      defaultCollation = TextCollation(oid: UInt16(clamping: wire.defaultCollationOid))
+    }
     (nullsAreEqual, exclusion, parameters) = (wire.nullsAreEqual, wire.exclusion, wire.parameters)
   }
 }

@@ -896,6 +896,9 @@ package nonisolated struct Kunlog_Metadata_V1_IndexPart: Sendable {
   /// Empty: the type's default.
   package var operatorClass: String = String()
 
+  /// What COLLATE names, unless the key has that collation anyway. Since feature level 30.
+  package var collationOid: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -971,6 +974,9 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
 
   /// It has key tables for its ranges, and also if it is partial. Since feature level 30.
   package var extendedKeys: Bool = false
+
+  /// Set if tablets also sort it by languages: the collation of texts without their own. Since feature level 30.
+  package var defaultCollationOid: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2356,7 +2362,7 @@ nonisolated extension Kunlog_Metadata_V1_ForeignKey: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Metadata_V1_IndexPart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexPart"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{1}descending\0\u{3}nulls_first\0\u{1}expression\0\u{3}operator_class\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{1}descending\0\u{3}nulls_first\0\u{1}expression\0\u{3}operator_class\0\u{3}collation_oid\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2369,6 +2375,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexPart: SwiftProtobuf.Message, Swift
       case 3: try { try decoder.decodeSingularBoolField(value: &self.nullsFirst) }()
       case 4: try { try decoder.decodeSingularMessageField(value: &self._expression) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self.operatorClass) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.collationOid) }()
       default: break
       }
     }
@@ -2394,6 +2401,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexPart: SwiftProtobuf.Message, Swift
     if !self.operatorClass.isEmpty {
       try visitor.visitSingularStringField(value: self.operatorClass, fieldNumber: 5)
     }
+    if self.collationOid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.collationOid, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2403,6 +2413,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexPart: SwiftProtobuf.Message, Swift
     if lhs.nullsFirst != rhs.nullsFirst {return false}
     if lhs._expression != rhs._expression {return false}
     if lhs.operatorClass != rhs.operatorClass {return false}
+    if lhs.collationOid != rhs.collationOid {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2459,7 +2470,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexOptions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}typed_keys\0\u{3}nulls_are_equal\0\u{1}exclusion\0\u{1}parameters\0\u{3}extended_keys\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}typed_keys\0\u{3}nulls_are_equal\0\u{1}exclusion\0\u{1}parameters\0\u{3}extended_keys\0\u{3}default_collation_oid\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2476,6 +2487,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.exclusion) }()
       case 8: try { try decoder.decodeRepeatedStringField(value: &self.parameters) }()
       case 9: try { try decoder.decodeSingularBoolField(value: &self.extendedKeys) }()
+      case 10: try { try decoder.decodeSingularUInt32Field(value: &self.defaultCollationOid) }()
       default: break
       }
     }
@@ -2513,6 +2525,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if self.extendedKeys != false {
       try visitor.visitSingularBoolField(value: self.extendedKeys, fieldNumber: 9)
     }
+    if self.defaultCollationOid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.defaultCollationOid, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2526,6 +2541,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if lhs.exclusion != rhs.exclusion {return false}
     if lhs.parameters != rhs.parameters {return false}
     if lhs.extendedKeys != rhs.extendedKeys {return false}
+    if lhs.defaultCollationOid != rhs.defaultCollationOid {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

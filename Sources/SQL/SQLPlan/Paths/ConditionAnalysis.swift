@@ -80,7 +80,8 @@ struct ConditionAnalysis {
     guard isKey(key) else { return [] }
     let collation =
       switch kind {
-      case .lower, .upper: key.type.sqliteOrderCollation
+      // SQLite's own operators know no language.
+      case .lower, .upper: key.type.collation?.locale == nil ? key.type.sqliteOrderCollation : key.type.sqliteCollation
       case .notNull: key.type.sqliteCollation
       default: key.type.equalityCollation
       }
@@ -128,11 +129,18 @@ struct ConditionAnalysis {
     guard isValue(value) else { return [] }
     if value.type.oid == SQLType.timestamptz.oid, key.type.oid != value.type.oid { return localTime(key, name, value) }
     let hasKeyFunction = key.type.sqliteKeyFunction != nil && key.type.oid == value.type.oid
+    let kind: KeyCondition.Kind =
+      name == "=" ? .equal : name.hasPrefix(">") ? .lower(isStrict: name == ">") : .upper(isStrict: name == "<")
+    if name != "=", let language = call.signature.language, key.unwrapped.type.sqliteCollation == nil {
+      let collation = language.sqliteLanguageName
+      return [
+        KeyCondition(
+          key: key.unwrapped, collation: collation, language: language, kind: kind, values: [value], sql: .call(call))
+      ]
+    }
     guard call.signature.isNativeComparison || hasKeyFunction, isComparable(key, value),
       name == "=" || !call.signature.hasLanguage
     else { return [] }
-    let kind: KeyCondition.Kind =
-      name == "=" ? .equal : name.hasPrefix(">") ? .lower(isStrict: name == ">") : .upper(isStrict: name == "<")
     return own(key, kind, [value], .call(call)) + converted(key, name, [value])
   }
 
@@ -234,10 +242,11 @@ struct ConditionAnalysis {
     return list.implied()
   }
 
-  /// The condition itself, if it compares a column with one value, by the column's own collation.
+  /// The condition itself, if it compares a column with one value, by the column's own collation or by a language.
   func plainComparison(_ condition: TypedExpression) -> KeyCondition? {
     guard case .call = condition, let found = conditions(of: condition).first, !found.isImplied,
-      case .column(_, _, let type) = found.key, found.collation == type.sqliteCollation, type.sqliteKeyFunction == nil
+      case .column(_, _, let type) = found.key, found.collation == type.sqliteCollation || found.language != nil,
+      type.sqliteKeyFunction == nil
     else { return nil }
     return found
   }

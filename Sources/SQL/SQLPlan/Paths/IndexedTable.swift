@@ -9,6 +9,8 @@ final class IndexedTable {
       var value: TypedExpression
       var collation: String?
       var isDescending: Bool
+      /// Set if the collation is a language's.
+      var language: TextCollation?
     }
 
     var name: IndexName
@@ -21,6 +23,9 @@ final class IndexedTable {
     /// What `IndexHints` allow.
     var isSearched = true
     var givesOrder = true
+
+    /// Whether it is an index's second B-tree. That serves only what the first cannot: a language's order and ranges.
+    var isSorted: Bool { if case .sorted = name { true } else { false } }
   }
 
   /// For a split table without statistics.
@@ -85,17 +90,17 @@ final class IndexedTable {
       found.conjuncts = typed(condition, isKey: false)?.conjuncts ?? []
       return found.conjuncts.isEmpty ? nil : found
     }
-    let declared: [Index] = ordered.compactMap { definition in
-      var index = typed(definition)
-      index?.isSearched = hints?.searched.contains(definition.id) ?? true
-      index?.givesOrder = hints?.ordering.contains(definition.id) ?? true
-      return index
+    let declared: [[Index]] = ordered.compactMap { definition in
+      guard var index = typed(definition) else { return nil }
+      index.isSearched = hints?.searched.contains(definition.id) ?? true
+      index.givesOrder = hints?.ordering.contains(definition.id) ?? true
+      return [index] + [index.sorted(as: definition, of: table, image)].compactMap(\.self)
     }
     keyTables = rangeTable[id].indexes.keys.compactMap { part in
       let conjuncts = part.condition.map { typed($0, isKey: false)?.conjuncts } ?? []
       return conjuncts.map { (part, Index(name: .rowKey, keys: [], conjuncts: $0)) }
     }
-    indexes = declared + (rangeTable.placeKeys[table.id] == nil ? [] : Self.rowNumbers(of: id, rangeTable))
+    indexes = declared.flatMap(\.self) + (rangeTable.placeKeys[table.id] == nil ? [] : Self.rowNumbers(of: id, rangeTable))
     // A partition may have indexes of its own.
     isPlannable =
       declared.count == ordered.count && image.shards(of: table.id, have: \.searchesOnce)
@@ -138,15 +143,46 @@ final class IndexedTable {
 extension KeyCondition {
   /// The same in the form that an index with this key needs; nil if it concerns another value.
   func rewritten(for indexed: IndexedTable.Index.Key) -> KeyCondition? {
-    guard collation == indexed.collation, let tests = indexed.value.tests(toEqual: key) else { return nil }
-    guard !tests.isEmpty else { return self }
-    var condition = implied(if: tests)
-    (condition.key, condition.sql) = (indexed.value, sql.replacing([key: indexed.value]))
+    guard let own = collation == indexed.collation ? self : indexed.language.flatMap(compared(by:)),
+      let tests = indexed.value.tests(toEqual: key)
+    else { return nil }
+    guard !tests.isEmpty else { return own }
+    var condition = own.implied(if: tests)
+    (condition.key, condition.sql) = (indexed.value, own.sql.replacing([key: indexed.value]))
+    return condition
+  }
+
+  /// The same in the order of a language, in which only the same bytes are equal and the empty text is first.
+  private func compared(by language: TextCollation) -> KeyCondition? {
+    guard collation == nil else { return nil }
+    var condition = implied()
+    condition.collation = language.sqliteLanguageName
+    switch (kind, sql) {
+    case (.null, .isNull): return self
+    case (.notNull, _): condition.sql = .inline("(($1 COLLATE \(language.sqliteLanguageName)) >= '')", [key])
+    case (.equal, _) where values.count == 1:
+      condition.sql = .inline("(($1 COLLATE \(language.sqliteLanguageName)) = $2)", [key] + values)
+    default: return nil
+    }
     return condition
   }
 }
 
 extension IndexedTable.Index {
+  /// Its second B-tree; nil unless all its tablets have one.
+  fileprivate func sorted(as definition: IndexDefinition, of table: TableDefinition, _ image: Image) -> Self? {
+    guard case let languages = definition.languages(in: table), !languages.isEmpty, keys.count >= languages.count,
+      let ids = TableIndexes.counterparts(of: definition, table, image),
+      ids.values.allSatisfy({ image.indexes[$0]?.options.defaultCollation != nil })
+    else { return nil }
+    var sorted = self
+    (sorted.name, sorted.uniqueCount) = (.sorted(ids), nil)
+    for case (let place, let language?) in languages.enumerated() {
+      (sorted.keys[place].language, sorted.keys[place].collation) = (language, language.sqliteLanguageName)
+    }
+    return sorted
+  }
+
   /// The conditions on parameters under which it has all rows that meet the query's conditions; nil if that is never known.
   func tests(toCover conjuncts: [TypedExpression], _ conditions: [KeyCondition], _ analysis: ConditionAnalysis)
     -> [TypedExpression]?

@@ -17,6 +17,8 @@ struct KeyCondition {
   var key: TypedExpression
   /// The collation by which it is compared.
   var collation: String?
+  /// Set for a bound if that collation is a language's.
+  var language: TextCollation?
   var kind: Kind
   /// What the key is compared with; empty if that is unknown.
   var values: [TypedExpression] = []

@@ -149,7 +149,9 @@ package final class PathPlanner {
     return ids.sorted().compactMap { table($0, writer.rangeTable) }.flatMap { table in
       let paths = TablePaths(table, where: conjuncts, reading: nil, writer.rangeTable)
       // SQLite would prefer the index of a flag to a better one.
-      let keys = paths.indexedConditions.filter { $0.isImplied && $0.semiJoin == nil && $0.key.type != .bool }
+      let keys = paths.indexedConditions.filter {
+        $0.isImplied && $0.semiJoin == nil && $0.key.type != .bool && $0.kind != .notNull
+      }
       var seen = Set(conjuncts)
       let all =
         keys.map { (sql: [$0.sql], tests: $0.tests) }

@@ -29,7 +29,11 @@ struct RowBound {
     }
     guard bounds.count > 1, let isLower = Self.isLower(bounds[0].kind) else { return nil }
     let used = bounds.prefix { Self.isLower($0.kind) == isLower }
-    let (keys, values) = (used.indices.map { "$\($0 + 1)" }, used.indices.map { "$\($0 + used.count + 1)" })
+    let keys = used.indices.map { "$\($0 + 1)" }
+    // SQLite searches only by bare columns, so the values name the collations.
+    let values = used.indices.map {
+      "$\($0 + used.count + 1)" + (used[$0].language.map { " COLLATE \($0.sqliteLanguageName)" } ?? "")
+    }
     let rows = "(\(keys.joined(separator: ", "))) \(isLower ? ">=" : "<=") (\(values.joined(separator: ", ")))"
     // Without the likelihood, SQLite prefers the bound that it derives for the first column.
     let sql = "likelihood(\(rows), 0.01)"

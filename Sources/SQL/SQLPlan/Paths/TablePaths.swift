@@ -98,7 +98,11 @@ struct TablePaths {
       let whole = path(index, used, keyCount: keyCount, tests, order)
       if index.isSearched || whole.order != nil { all.append(whole) }
     }
-    return all.filter { withScans || !$0.isScan || $0.order != nil }
+    return all.filter { path in
+      if path.order != nil { return true }
+      if case .sorted = path.index { return path.conditions.contains { $0.language != nil } }
+      return withScans || !path.isScan
+    }
   }
 
   /// One condition with single values if there is any, else all bounds.
@@ -129,11 +133,13 @@ struct TablePaths {
     let columns = index.keys.compactMap { table.estimates.column($0.value) }
     if index.name != .rowKey, usedColumns?.isSubset(of: columns) != true { path.rowCost = AccessPath.lookupCost }
     let fixedCount = used.prefix { $0.kind == .equal || $0.kind == .null }.count
-    if index.givesOrder { path.order = self.order(index.keys.dropFirst(fixedCount), order) }
+    if index.givesOrder { path.order = self.order(index.keys.dropFirst(fixedCount), order, index.isSorted) }
     return path
   }
 
-  private func order(_ keys: ArraySlice<IndexedTable.Index.Key>, _ wanted: [SortKey]) -> AccessPath.Order? {
+  private func order(_ keys: ArraySlice<IndexedTable.Index.Key>, _ wanted: [SortKey], _ needsLanguage: Bool)
+    -> AccessPath.Order?
+  {
     guard let first = keys.first, let isReversed = wanted.first.map({ $0.isDescending != first.isDescending }) else {
       return nil
     }
@@ -141,16 +147,17 @@ struct TablePaths {
       key.value.tests(toEqual: sorted.expression)?.isEmpty == true && key.collation == sorted.type.sqliteOrderCollation
         && (key.isDescending != isReversed) == sorted.isDescending
     }.map(\.0)
-    guard !matched.isEmpty else { return nil }
+    guard matched.contains(where: { $0.language != nil || !needsLanguage }) else { return nil }
     let rest = keys.dropFirst(matched.count).map { key in
       let isDescending = key.isDescending != isReversed
-      return SortKey(expression: key.value, isDescending: isDescending, nullsFirst: !isDescending)
+      return SortKey(expression: key.value, isDescending: isDescending, nullsFirst: !isDescending, language: key.language)
     }
     let groups = matched.map { table.estimates.column($0.value).map(table.estimates.distinctValues) ?? .infinity }
     let groupRows = matched.count < wanted.count ? max(1, groups.reduce(table.estimates.rows, /)) : nil
     // Keys that are not sorted as the index has them would cost a sort. An expression may fail outside of a partial index.
     let sortable = rest.prefix {
-      table.estimates.column($0.expression) != nil && $0.type.sqliteOrderCollation == $0.type.sqliteCollation
+      table.estimates.column($0.expression) != nil
+        && ($0.language != nil || $0.type.sqliteOrderCollation == $0.type.sqliteCollation)
     }
     return AccessPath.Order(first: wanted[0], isReversed: isReversed, rest: Array(sortable), groupRows: groupRows)
   }
@@ -169,7 +176,7 @@ struct TablePaths {
       }
       return min(1, condition.key.type == .bool ? 0.5 : share * valueCount(condition))
     case .null, .notNull:
-      guard case .isNull = condition.sql else { return Self.givenShare }
+      guard case .isNull = condition.sql else { return condition.kind == .null ? Self.givenShare : 1 }
       return estimates.isAnalyzed ? estimates.share([condition.sql]) : 0.5
     case .lower, .upper: return Self.boundShare
     case .narrow: return Self.narrowShare

@@ -99,12 +99,15 @@ package enum IndexName: Sendable, Hashable {
   case rowNumber
   /// The index of each partition, or of the table itself, by table.
   case secondary([ObjectID: ObjectID])
+  /// The same for the B-tree in the order of a language.
+  case sorted([ObjectID: ObjectID])
 
   fileprivate func clause(for tablet: TabletTarget) -> String {
     switch self {
     case .rowKey: " INDEXED BY sqlite_autoindex_\(TabletSchema.tableName(tablet.tabletID))_1 "
     case .rowNumber: " NOT INDEXED "
     case .secondary(let ids): ids[tablet.tableID].map { " INDEXED BY \(TabletSchema.indexName($0)) " } ?? " "
+    case .sorted(let ids): ids[tablet.tableID].map { " INDEXED BY \(TabletSchema.sortedName($0)) " } ?? " "
     }
   }
 }

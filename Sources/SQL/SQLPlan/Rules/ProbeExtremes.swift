@@ -8,6 +8,11 @@ struct ProbeExtremes: RewriteRule {
     [.inline("\($0)($1)"), .sqlite($0), .sqlite("pg_\($0)_numeric"), .sqlite("pg_\($0)_interval")]
   }
 
+  private static func comparesLikeIndex(_ signature: FunctionSignature) -> Bool {
+    implementations.contains(signature.implementation)
+      || ["min", "max"].contains(signature.name) && signature.language != nil
+  }
+
   private let rewriter: Rewriter
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
@@ -17,7 +22,7 @@ struct ProbeExtremes: RewriteRule {
     guard case .select(let select) = query.body, select.hasAggregates, select.groupBy.isEmpty, !select.hasWindows,
       select.from.count == 1, case .relation(let id) = select.from[0],
       case let calls = select.outputs(query).flatMap(\.aggregates).withoutRepeats, !calls.isEmpty,
-      calls.allSatisfy({ Self.implementations.contains($0.signature.implementation) && $0.filter == nil }),
+      calls.allSatisfy({ Self.comparesLikeIndex($0.signature) && $0.filter == nil }),
       !select.outputs(query).contains(where: \.hasSubquery), !query.isVolatile(rangeTable),
       QueryWalker.outerRelations(of: query, rangeTable).isEmpty,
       let known = rewriter.paths(of: id, where: select.condition?.conjuncts ?? [])
@@ -26,7 +31,8 @@ struct ProbeExtremes: RewriteRule {
     var probes: [TypedExpression: TypedExpression] = [:]
     for call in calls {
       let (value, isGreatest) = (call.arguments[0], call.signature.name == "max")
-      let key = SortKey(expression: value, isDescending: isGreatest, nullsFirst: !isGreatest)
+      let key = SortKey(
+        expression: value, isDescending: isGreatest, nullsFirst: !isGreatest, language: call.signature.language)
       // Each subquery may read the whole table if it must filter its rows.
       let isOrdered = known.paths(before: [], order: [key]).contains {
         $0.order != nil && (calls.count == 1 || $0.sources.count == conjuncts.count)

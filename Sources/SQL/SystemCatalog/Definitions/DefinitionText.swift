@@ -89,6 +89,9 @@ struct DefinitionText: CatalogPart {
     let options = index.options
     let parts = index.parts.enumerated().map { place, part in
       var text = keyText(part, table, isPretty: isPretty)
+      if let collation = part.shownCollation(for: table.type(of: part)) {
+        text += " COLLATE " + Quoting.name(collation.name)
+      }
       if let name = part.shownOperatorClass { text += " " + Quoting.name(name) }
       if part.isDescending { text += " DESC" }
       if part.nullsFirst != part.isDescending { text += part.nullsFirst ? " NULLS FIRST" : " NULLS LAST" }

@@ -7,7 +7,10 @@ extension PostgresCatalog {
   func indexRows() -> [CatalogRow] {
     objects.indexes.compactMap { index in
       guard let table = image.tables[index.tableID] else { return nil }
-      let types = index.parts.map { $0.expression?.type ?? table.columns[$0.column - 1].type }
+      let types = index.parts.map { part in
+        let type = table.type(of: part)
+        return part.shownCollation(for: type).map(type.with(collation:)) ?? type
+      }
       let expressions = index.parts.compactMap(\.expression)
       let numbers =
         index.parts.map { $0.expression == nil ? table.attributeNumber(ofColumn: $0.column) : 0 }

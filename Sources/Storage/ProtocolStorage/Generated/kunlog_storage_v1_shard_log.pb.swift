@@ -987,6 +987,9 @@ package nonisolated struct Kunlog_Storage_V1_LoggedIndexPart: Sendable {
   /// Empty: the default.
   package var operatorClass: String = String()
 
+  /// The collation by which a second B-tree sorts this text; 0: none. Since feature level 30.
+  package var languageOid: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2885,7 +2888,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedIndexPart"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{3}is_descending\0\u{3}nulls_first\0\u{1}expression\0\u{3}type_oid\0\u{3}operator_class\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{3}is_descending\0\u{3}nulls_first\0\u{1}expression\0\u{3}type_oid\0\u{3}operator_class\0\u{3}language_oid\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2899,6 +2902,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, 
       case 4: try { try decoder.decodeSingularStringField(value: &self.expression) }()
       case 5: try { try decoder.decodeSingularUInt32Field(value: &self.typeOid) }()
       case 6: try { try decoder.decodeSingularStringField(value: &self.operatorClass) }()
+      case 7: try { try decoder.decodeSingularUInt32Field(value: &self.languageOid) }()
       default: break
       }
     }
@@ -2923,6 +2927,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, 
     if !self.operatorClass.isEmpty {
       try visitor.visitSingularStringField(value: self.operatorClass, fieldNumber: 6)
     }
+    if self.languageOid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.languageOid, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2933,6 +2940,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, 
     if lhs.expression != rhs.expression {return false}
     if lhs.typeOid != rhs.typeOid {return false}
     if lhs.operatorClass != rhs.operatorClass {return false}
+    if lhs.languageOid != rhs.languageOid {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

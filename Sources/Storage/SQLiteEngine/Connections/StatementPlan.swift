@@ -19,11 +19,12 @@ struct StatementPlan {
     /// Whether it stands for a loop over the rows that the lines below it find.
     var isUnion: Bool { text == "MULTI-INDEX OR" }
 
-    /// The index that it reads, from `i123`, or from `k123_1` for the keys of a GIN index.
+    /// The index that it reads, from `i123` or `i123_sorted`, or from `k123_1` for the keys of a GIN index.
     fileprivate var index: ObjectID? {
       if let source, source.first == "k" { return TabletSchema.indexID("i" + source.dropFirst().prefix { $0 != "_" }) }
       guard tablet != nil else { return nil }
-      return text.split(separator: " ").drop { $0 != "INDEX" }.dropFirst().first.flatMap { TabletSchema.indexID($0) }
+      let name = text.split(separator: " ").drop { $0 != "INDEX" }.dropFirst().first
+      return name.flatMap { TabletSchema.indexID($0.prefix { $0 != "_" }) }
     }
   }
 

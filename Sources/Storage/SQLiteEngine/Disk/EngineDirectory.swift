@@ -150,7 +150,7 @@ package struct EngineDirectory: Sendable {
           try distrust(id)
           continue
         }
-        switch TabletFile.summary(tabletPath(id), id, isAlone: true) {
+        switch TabletFile.admit(tabletPath(id), id) {
         case .tablet(let summary): found[id] = summary
         case .unfinished: try removeTablet(id)
         case .damaged: try distrust(id)
@@ -172,7 +172,7 @@ package struct EngineDirectory: Sendable {
       try findVersions()
       var found: [TabletID: TabletSummary] = [:]
       for id in try tabletIDs() {
-        switch TabletFile.summary(tabletPath(id), id, isAlone: true) {
+        switch TabletFile.admit(tabletPath(id), id) {
         case .tablet(let summary): found[id] = summary
         case .noSpace(let error): return .failure(error)
         case .unfinished, .damaged:

@@ -317,6 +317,7 @@ extension TabletFile {
     let key = columns.map { columns in columns.key.map { columns.names[$0] } } ?? []
     // Files of versions without key tables have an index that is only a name.
     if !definition.options.isOrdered { try connection.dropIndex(definition.id) }
+    try connection.noteLanguageVersion()
     let statements = TabletSchema.indexStatements(id, table, definition, key: key)
     guard let refusal = try connection.attempt(statements + [TabletSchema.trialStatement(id)]) else { return nil }
     try connection.note(refusal.error.message, .index(definition.id))

@@ -59,7 +59,7 @@ extension EngineDirectory {
   /// Unpacks a snapshot that must contain the tablet. Blocks.
   fileprivate func unpackFetched(_ tablet: TabletID) throws(SQLError) -> TabletSummary {
     do throws(SnapshotFile.Failure) { _ = try SnapshotFile.unpack(fetched, into: self) } catch { throw error.sqlError }
-    guard case .tablet(let summary) = TabletFile.summary(restoringPath(tablet), tablet, isAlone: true) else {
+    guard case .tablet(let summary) = TabletFile.admit(restoringPath(tablet), tablet) else {
       throw SQLError(.dataCorrupted, "the other replica has not sent a readable file of tablet \(tablet)")
     }
     return summary

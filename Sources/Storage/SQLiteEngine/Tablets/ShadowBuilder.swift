@@ -188,12 +188,12 @@ extension SQLiteEngine {
   ) async throws(SQLError) -> Bool {
     guard let builder = shadows.removeValue(forKey: id), let summary = tablets[id] else { return false }
     // A copy that only compacts may be far from complete, and the change is then quicker in place.
-    guard summary.isUsable, !builder.compacts, let secondary = builder.file.fits(table, indexes)
+    guard summary.isUsable, !builder.compacts, let recorded = builder.file.fits(table, indexes)
     else {
       await builder.abandon()
       return false
     }
-    return try await replace(id, by: builder, indexes: secondary, definitionIndex: table.definitionIndex, at: index)
+    return try await replace(id, by: builder, indexes: recorded, definitionIndex: table.definitionIndex, at: index)
   }
 
   func compact(_ id: TabletID, _ summary: TabletSummary, at index: UInt64) async throws(SQLError) {
@@ -202,19 +202,19 @@ extension SQLiteEngine {
       return try await endShadow(of: id, at: index)
     }
     shadows[id] = nil
-    let indexes = builder.file.secondary
+    let indexes = builder.file.indexes
     if try await !replace(id, by: builder, indexes: indexes, definitionIndex: summary.definitionIndex, at: index) {
       try await endShadow(of: id, at: index)
     }
   }
 
   private func replace(
-    _ id: TabletID, by builder: ShadowBuilder, indexes secondary: [IndexDefinition], definitionIndex: UInt64,
+    _ id: TabletID, by builder: ShadowBuilder, indexes: [IndexDefinition], definitionIndex: UInt64,
     at index: UInt64
   ) async throws(SQLError) -> Bool {
     guard var summary = tablets[id] else { return false }
     (summary.appliedIndex, summary.definitionIndex) = (index, definitionIndex)
-    guard await builder.complete(indexes: secondary, summary) else { return false }
+    guard await builder.complete(indexes: indexes, summary) else { return false }
     let (directory, path) = (directory, builder.file.path)
     let replaced = try await onWorker { () throws(FileError) in try directory.replaceTablet(id, by: path) }
     pool.retire(id)

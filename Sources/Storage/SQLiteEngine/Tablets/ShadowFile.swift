@@ -50,7 +50,7 @@ final class ShadowFile: @unchecked Sendable {
     conversion = RowConversion(former, table, indexes)
   }
 
-  var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
+  private var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
   private var name: String { TabletSchema.quoted(TabletSchema.tableName(id)) }
   private var keys: String { Self.list(former.keyNames) }
 
@@ -215,10 +215,10 @@ final class ShadowFile: @unchecked Sendable {
         .map { "\($0.attribute) \($0.storageExpression)" }
     }
     guard form(table, indexes) == form(recordedTable, recorded) else { return nil }
-    var rest = recorded.filter { !$0.isRowKey }
-    guard rest.count == secondary.count else { return nil }
+    var rest = recorded
+    guard rest.count == indexes.count else { return nil }
     var found: [IndexDefinition] = []
-    for planned in secondary {
+    for planned in indexes {
       let place = rest.firstIndex { other in
         var renamed = other
         renamed.id = planned.id
@@ -234,7 +234,7 @@ final class ShadowFile: @unchecked Sendable {
   /// Makes it equal to the tablet, which nothing changes meanwhile, and closes it. Blocks.
   ///
   /// - Parameters:
-  ///   - ids: those of `secondary`, from `fits`.
+  ///   - ids: those of `indexes`, from `fits`.
   ///   - summary: what it contains from now on.
   func complete(indexes ids: [IndexDefinition], _ summary: TabletSummary) throws(EngineFailure) {
     while !isCopied { try step(rows: 50_000) }
@@ -245,7 +245,7 @@ final class ShadowFile: @unchecked Sendable {
     try connection.integer(
       "UPDATE main._kunlog_tablet SET applied_index = ?1, generation = ?2, definition_index = ?3",
       Int64(summary.appliedIndex), Int64(summary.generation), Int64(summary.definitionIndex))
-    let renamed = zip(secondary, ids).filter { $0.id != $1.id }
+    let renamed = zip(indexes, ids).filter { $0.id != $1.id }
     if !renamed.isEmpty {
       let key = TabletSchema.keyColumns(table, indexes: indexes)
       try connection.renumberKeyTables(renamed.map { ($0.id, $1.id) })
@@ -257,11 +257,11 @@ final class ShadowFile: @unchecked Sendable {
       // Nobody else has the file open, so SQLite reads the new names when it is opened again.
       try connection.run("PRAGMA writable_schema = ON")
       for (planned, index) in renamed {
-        let text = TabletSchema.indexStatement(id, table, index).replacing(" IF NOT EXISTS", with: "")
-        try connection.run(
-          "UPDATE main.sqlite_schema SET name = '\(TabletSchema.indexName(index.id))~', "
-            + "sql = \(TabletSchema.literal(.text(text))) "
-            + "WHERE type = 'index' AND name = '\(TabletSchema.indexName(planned.id))'")
+        for (old, new) in zip(TabletSchema.trees(id, table, planned), TabletSchema.trees(id, table, index)) {
+          try connection.run(
+            "UPDATE main.sqlite_schema SET name = '\(new.name)~', sql = \(TabletSchema.literal(.text(new.text))) "
+              + "WHERE type = 'index' AND name = '\(old.name)'")
+        }
       }
       // In two steps, as one may get the name that another one has had.
       try connection.run(

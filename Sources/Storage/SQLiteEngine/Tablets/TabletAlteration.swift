@@ -57,6 +57,11 @@ struct TabletAlteration {
     }
     let conversion = RowConversion(former, table, indexes)
     let isRewritten = former.key != conversion.key || !conversion.conversions.isEmpty || former.columns.isEmpty
+    try connection.dropSortedTrees(except: isRewritten ? [] : indexes, of: table)
+    try connection.noteLanguageVersion()
+    // The other indexes are created at the end.
+    let kept = indexes.filter { $0.isRowKey || !isRewritten && former.indexes.contains($0.id) }
+    let trees = kept.flatMap { TabletSchema.trees(id, table, $0) }
     // Triggers name columns, so they are created again.
     var statements = try connection.names("trigger").map {
       "DROP TRIGGER main.\(TabletSchema.quoted($0))"
@@ -67,9 +72,9 @@ struct TabletAlteration {
       }
       statements += rewrite(conversion)
     } else {
-      let kept = former.indexes.intersection(wanted)
-      statements += try relabel(kept, connection) + triggers(kept)
+      statements += try relabel(trees, connection) + triggers(kept)
     }
+    statements += trees.map(\.creation)
     var refusals: [TabletPart: String] = [:]
     if let refusal = try connection.attempt(trialStatements + statements + [TabletSchema.trialStatement(id)]) {
       refusals[.table] = refusal.error.message
@@ -93,28 +98,19 @@ struct TabletAlteration {
 
   // MARK: The text alone
 
-  private func relabel(
-    _ kept: Set<ObjectID>, _ connection: TabletConnection
-  ) throws(EngineFailure) -> [String] {
+  private func relabel(_ trees: [TabletSchema.Tree], _ connection: TabletConnection) throws(EngineFailure) -> [String] {
     // Leave room: the trial that runs before increments the schema version too.
     let version = (try connection.integer("PRAGMA main.schema_version") ?? 0) + 16
     var statements = ["PRAGMA writable_schema = ON"]
     statements.append(
       replacement("table", TabletSchema.tableName(id), TabletSchema.tableStatement(id, table, indexes: indexes)))
-    for index in secondary where kept.contains(index.id) {
-      statements.append(
-        replacement(
-          "index", TabletSchema.indexName(index.id),
-          // SQLite stores the text without this.
-          TabletSchema.indexStatement(id, table, index).replacing(" IF NOT EXISTS", with: "")))
-    }
+    statements += trees.map { replacement("index", $0.name, $0.text) }
     return statements + ["PRAGMA main.schema_version = \(version)", "PRAGMA writable_schema = RESET"]
   }
 
-  private func triggers(_ kept: Set<ObjectID>) -> [String] {
+  private func triggers(_ kept: [IndexDefinition]) -> [String] {
     let key = TabletSchema.keyColumns(table, indexes: indexes)
-    return secondary.filter { kept.contains($0.id) }.flatMap { KeyTable.tables(of: $0, in: table) }
-      .flatMap { $0.triggers(id, table, key: key) }
+    return kept.flatMap { KeyTable.tables(of: $0, in: table) }.flatMap { $0.triggers(id, table, key: key) }
   }
 
   private func replacement(_ type: String, _ name: String, _ text: String) -> String {

@@ -7,7 +7,9 @@ import TabletSQL
 extension TabletConnection {
   /// Drops an index with its key tables, if it exists.
   func dropIndex(_ id: ObjectID) throws(EngineFailure) {
-    try run("DROP INDEX IF EXISTS main.\(TabletSchema.quoted(TabletSchema.indexName(id)))")
+    for name in [TabletSchema.indexName(id), TabletSchema.sortedName(id)] {
+      try run("DROP INDEX IF EXISTS main.\(TabletSchema.quoted(name))")
+    }
     let prefix = KeyTable.prefix(id)
     for type in ["trigger", "table"] {
       for name in try names(type) where name.hasPrefix(prefix) {

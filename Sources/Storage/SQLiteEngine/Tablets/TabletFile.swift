@@ -17,6 +17,21 @@ enum TabletFile {
     case noSpace(SQLError)
   }
 
+  /// Prepares a file that another process has written and that nobody has open, and reads its description. Blocks.
+  static func admit(_ path: String, _ id: TabletID) -> Finding {
+    let finding = summary(path, id, isAlone: true)
+    guard case .tablet(var summary) = finding, summary.hasOutdatedOrder else { return finding }
+    do throws(EngineFailure) {
+      let connection = try TabletConnection(path: path, tablet: id, purpose: .applier)
+      defer { connection.close() }
+      try connection.sortOutdatedTrees()
+    } catch {
+      return error.error.isForWantOfSpace(at: path) ? .noSpace(error.error) : .damaged
+    }
+    summary.hasOutdatedOrder = false
+    return .tablet(summary)
+  }
+
   /// Reads a tablet's description from its file. Blocks.
   ///
   /// - Parameter isAlone: nobody else has the file open. Then it can be read even if the disk is full.
@@ -52,6 +67,7 @@ enum TabletFile {
       indexes: indexes, generation: UInt64(generation), appliedIndex: UInt64(index),
       definitionIndex: UInt64(row[2].integerValue ?? 0), refusals: refusals)
     summary.notesChanges = object("_kunlog_change") != nil
+    summary.hasOutdatedOrder = try !connection.outdatedTrees().isEmpty
     if object(ConflictTable.name) != nil { summary.conflicts = try ConflictTable(connection).count() }
     return .tablet(summary)
   }

@@ -76,6 +76,7 @@ final class TabletMaker: Sendable {
     try connection.integer(
       "INSERT INTO _kunlog_tablet VALUES (1, 1, ?1, ?2, ?3)", Int64(generation), Int64(index),
       Int64(table.definitionIndex))
+    try connection.noteLanguageVersion()
     if hasOverlays { try connection.run(ForkOverlay.creation) }
     var statements = TabletSchema.createStatements(id, table, indexes: indexes)
     statements.append(TabletSchema.trialStatement(id))

@@ -58,7 +58,7 @@ struct UniqueIndex: Sendable {
       : "SELECT \(keys.joined(separator: ", ")) FROM (SELECT \(row.isEmpty ? "1" : row.joined(separator: ", ")))\(condition)"
   }
 
-  /// The keys of `TabletSchema.indexStatement` without their directions, and what follows them: its WHERE, if any.
+  /// The keys of `TabletSchema.Tree.text` without their directions, and what follows them: its WHERE, if any.
   private static func split(_ sql: String) -> (keys: [String], condition: String) {
     let bytes = Array(sql.utf8)
     var (keys, start, depth, quote) = ([String](), 0, 0, UInt8?.none)

@@ -165,6 +165,9 @@ enum TabletChangeCoding {
           }
         }
       }
+      for (place, language) in index.languages(in: table).enumerated() {
+        $0.parts[place].languageOid = UInt32(language?.oid ?? 0)
+      }
       $0.isUnique = index.isUnique
       $0.isDeferrable = index.options.deferral != nil && index.isUnique
       ($0.typedKeys, $0.extendedKeys) = (index.options.hasTypedKeys, index.options.hasExtendedKeys)
@@ -196,7 +199,7 @@ enum TabletChangeCoding {
       method: message.method.isEmpty ? IndexOptions().method : message.method,
       condition: expression(message.condition), deferral: message.isDeferrable ? .initiallyImmediate : nil)
     (options.hasTypedKeys, options.hasExtendedKeys) = (message.typedKeys, message.extendedKeys)
-    return IndexDefinition(
+    var index = IndexDefinition(
       id: ObjectID(rawValue: message.indexID), schemaID: ObjectID(rawValue: 0), name: message.name, tableID: table.id,
       parts: message.parts.map {
         IndexDefinition.Part(
@@ -206,6 +209,12 @@ enum TabletChangeCoding {
       },
       isUnique: message.isUnique, constraint: constraint,
       options: options)
+    for (place, part) in message.parts.enumerated() where part.languageOid != 0 {
+      index.options.defaultCollation = .standard
+      index.parts[place].collation = TextCollation(oid: UInt16(clamping: part.languageOid))
+      index.parts[place].expression?.type = .text
+    }
+    return index
   }
 
   /// nil if the text is empty. Tablets do not need PostgreSQL's text.

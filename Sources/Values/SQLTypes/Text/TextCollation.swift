@@ -1,6 +1,6 @@
 /// An order of texts that COLLATE names: by code point, as ICU orders a language, or as MySQL does.
 ///
-/// Except in MySQL's, which are folded, only the same bytes are equal. So keys and indexes do not depend on ICU's version.
+/// Except in MySQL's, which are folded, only the same bytes are equal. So keys do not depend on ICU's version.
 package struct TextCollation: Sendable, Hashable {
   /// The oid in `pg_collation`. The metadata log stores it.
   package let oid: UInt16

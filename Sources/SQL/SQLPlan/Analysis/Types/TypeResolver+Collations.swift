@@ -137,13 +137,22 @@ extension FunctionSignature {
     if case .inline(let sql) = implementation { sql.contains(SQLType.localeCollationPrefix) } else { false }
   }
 
+  /// That language, if it compares whole texts. An index may then have the order.
+  var language: TextCollation? {
+    guard case .inline(let sql) = implementation, hasLanguage,
+      let oid = sql.split(separator: "_" as Character).last.flatMap({ UInt16($0.prefix(while: \.isNumber)) }),
+      case let language = TextCollation(oid: oid), language.locale != nil
+    else { return nil }
+    return ordered(as: SQLType.text.with(collation: language)).implementation == implementation ? language : nil
+  }
+
   /// A comparison, `min` or `max` in the order of the type; other functions stay as they are.
   func ordered(as type: SQLType) -> FunctionSignature {
     let own = kind != .infixOperator && type.holdsNames ? type.namesCollation : type.sqliteOrderCollation
     guard let collation = own, kind == .infixOperator || name == "min" || name == "max" else {
       return self
     }
-    // The inner parentheses tell `isNativeComparison` that no index has this order.
+    // The inner parentheses tell `isNativeComparison` that the column's own collation has another order.
     let sql = FunctionImplementation.inline(
       kind == .infixOperator ? "(($1 COLLATE \(collation)) \(name) $2)" : "\(name)($1 COLLATE \(collation))")
     return FunctionSignature(
