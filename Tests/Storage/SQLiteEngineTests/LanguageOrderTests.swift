@@ -8,7 +8,7 @@ import Testing
 /// Indexes in the order of a language, which another version of ICU may have sorted.
 @LoopActor
 struct LanguageOrderTests {
-  private static let swedish = try! TextCollation(named: "sv-x-icu")
+  private static let swedish = TextCollation.all.first { $0.locale == "sv" } ?? .standard
   private static let inOrder =
     "SELECT name FROM t1 INDEXED BY i20002_sorted ORDER BY name COLLATE \(swedish.sqliteLanguageName)"
 

@@ -14,10 +14,10 @@ extension TabletConnection {
     try execute(["PRAGMA main.application_id = \(SQLiteDatabase.languageVersion)"])
   }
 
-  /// The trees that another version has sorted.
+  /// The trees that another version has sorted, or whose rows it has chosen. A unique index might fail in one replica alone.
   func outdatedTrees() throws(EngineFailure) -> [String] {
     guard try integer("PRAGMA main.application_id") != SQLiteDatabase.languageVersion else { return [] }
-    return try sortedTrees()
+    return try trees(where: "instr(sql, '\(SQLType.localeCollationPrefix)') AND sql GLOB 'CREATE INDEX *'")
   }
 
   /// Sorts those again, and leaves nothing in the write-ahead log. Blocks.
@@ -31,7 +31,7 @@ extension TabletConnection {
 
   /// Drops the trees that these indexes do not have, or have with other languages.
   func dropSortedTrees(except indexes: [IndexDefinition], of table: TableDefinition) throws(EngineFailure) {
-    for name in try sortedTrees() {
+    for name in try trees(where: "name GLOB '*\(TabletSchema.sortedSuffix)'") {
       let stored = try rows("SELECT coll FROM pragma_index_xinfo('\(name)', 'main') WHERE key ORDER BY seqno").map {
         $0[0].textValue.flatMap { $0.hasPrefix(SQLType.localeCollationPrefix) ? $0 : nil }
       }
@@ -40,9 +40,8 @@ extension TabletConnection {
     }
   }
 
-  private func sortedTrees() throws(EngineFailure) -> [String] {
-    try rows(
-      "SELECT name FROM main.sqlite_schema WHERE type = 'index' AND name GLOB '*\(TabletSchema.sortedSuffix)' ORDER BY name"
-    ).compactMap { $0[0].textValue }
+  private func trees(where condition: String) throws(EngineFailure) -> [String] {
+    try rows("SELECT name FROM main.sqlite_schema WHERE type = 'index' AND \(condition) ORDER BY name")
+      .compactMap { $0[0].textValue }
   }
 }
