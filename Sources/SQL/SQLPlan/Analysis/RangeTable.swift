@@ -41,7 +41,7 @@ struct RangeTable {
     var isMaterialized = false
     /// For a table: its indexes that conditions must be written for.
     var indexes = TableIndexes()
-    /// For a table: the order into which the compute node brings its rows before it joins them (`KeepScanOrder`).
+    /// For a table: the order into which the compute node brings its rows before it joins them (`SortedLoops`).
     var scanOrder: [SortKey] = []
     var hints: IndexHints?
     /// For a table in MySQL's EXPLAIN.

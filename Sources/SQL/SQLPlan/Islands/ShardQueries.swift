@@ -14,8 +14,7 @@ struct ShardQueries {
   let predicates: [Int: [TypedExpression]]
   /// The tables in the order of `QueryPlan.relations`.
   let planned: [Int]
-  /// Not retained, because `QueryFacts.joinOrders` holds one of these values. The planner of the query outlives both.
-  unowned let facts: QueryFacts
+  let facts: QueryFacts
 
   var rules: Set<Rule> { facts.rules }
   var paths: PathPlanner { facts.paths }
@@ -60,10 +59,6 @@ struct ShardQueries {
       if query.limit == nil, estimates.rows >= Self.largeRows {
         writer.sortedColumns[id] = scatteredColumns(estimates, used: used[id] ?? [])
       }
-    }
-    if case .select(let select) = query.body, select.isOrdered, let first = query.ownRelations.first {
-      let indexed = TableEstimates(first, rangeTable, image)?.indexes.flatMap(\.parts).map { $0.column - 1 } ?? []
-      writer.unindexedColumn = used[first]?.subtracting(indexed).min().map { (first, $0) }
     }
     return writer
   }

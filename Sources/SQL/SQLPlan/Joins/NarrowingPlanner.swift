@@ -131,7 +131,8 @@ struct NarrowingPlanner {
   func prefixTable() -> (id: Int, order: [SortKey])? {
     guard case .select(let select) = query.body, query.allowsPrefix, query.limit != nil else { return nil }
     if case .on = select.distinct { return nil }
-    let keys = (select.rowOrder.isEmpty ? query.orderBy : select.rowOrder).filter { !$0.expression.isRowIndependent }
+    let sorted = select.rowOrder.isEmpty || select.isGrouped ? query.orderBy : select.rowOrder
+    let keys = sorted.filter { !$0.expression.isRowIndependent }
     let preserved = select.from.filterable
     for id in query.ownRelations where preserved.contains(id) {
       guard let table = estimates(id), !select.isOrdered || id == query.ownRelations[0] else { continue }

@@ -10,6 +10,10 @@ struct TieKeys {
 
   let rewriter: Rewriter
   let select: Select
+  /// The columns that the query reads, if an index that has them all is to give the order.
+  var usedColumns: [Int: Set<Int>]?
+  /// See `ScanOrder`.
+  var isWhole = false
   /// The conditions on a relation.
   let conditions: (Int) -> [TypedExpression]
 
@@ -28,13 +32,18 @@ struct TieKeys {
   ///
   /// - Parameter unread: this relation and the later ones.
   func keys(_ id: Int, unread: some Sequence<Int>, after sorted: [SortKey]) -> [SortKey] {
-    if let (key, tablet) = identity(id) {
-      let table = rewriter.paths(of: id, where: conditions(id))
-      let keys = ScanOrder(table, before: Set(unread), sortedBy: sorted, standIn: key)?.keys ?? []
+    if let (_, tablet) = identity(id) {
+      let keys = scan(id, unread: unread, after: sorted)?.keys ?? []
       return keys.isEmpty ? [] : keys + [tablet].compactMap(\.self).map(SortKey.init(ascending:))
     }
     guard isUnsortedSubquery(id) else { return [] }
     return rewriter.rangeTable.columns(in: select.targets, of: [id]).map(Self.storedOrder)
+  }
+
+  /// nil unless it is a table.
+  func scan(_ id: Int, unread: some Sequence<Int>, after sorted: [SortKey]) -> ScanOrder? {
+    let table = rewriter.paths(of: id, where: conditions(id), reading: usedColumns.map { $0[id] ?? [] })
+    return ScanOrder(table, before: Set(unread), sortedBy: sorted, isWhole: isWhole, standIn: identity(id)?.key)
   }
 
   /// For the table behind a joined subquery. SQLite's automatic index sorts a row's partners by the columns that it does not compare.
@@ -44,7 +53,7 @@ struct TieKeys {
     }
     let compared =
       select.from.flatMap(\.conditions).first { $0.relations.contains(id) }?.conjuncts
-      .filter(BreakTies.isJoin).flatMap(\.children).map(\.unwrapped) ?? []
+      .filter(\.isJoin).flatMap(\.children).map(\.unwrapped) ?? []
     return inner.targets.enumerated().filter { !$1.isRowIndependent && !compared.contains(column($0, of: id)) }
       .map { Self.storedOrder($1) }
   }

@@ -27,7 +27,7 @@ struct EarlyStops {
     return found
   }
 
-  private func limited(by query: Query) -> [Query] {
+  func limited(by query: Query) -> [Query] {
     if let limit = query.limit, named(by: limit).isEmpty { streamed(into: query) } else { [] }
   }
 
@@ -67,7 +67,7 @@ struct EarlyStops {
   }
 
   /// The query, and those whose rows it passes on one by one.
-  private func streamed(into query: Query) -> [Query] {
+  func streamed(into query: Query) -> [Query] {
     guard query.orderBy.isEmpty else { return [query] }
     if case .setOperation(.union, isAll: true, let left, let right) = query.body {
       return streamed(into: left) + streamed(into: right)

@@ -19,7 +19,6 @@ struct LookupPlanner {
   private let islands: [(tables: [Int], query: Query?, conjuncts: [TypedExpression])]
   /// The table of which the ordinary plan fetches only the first rows.
   private let prefixTable: Int?
-  private let scanOrder: KeepScanOrder?
 
   /// - Parameters:
   ///   - shards: with the range table from before the query was cut.
@@ -28,13 +27,12 @@ struct LookupPlanner {
   ///   - locksGaps: it is a locking read of MySQL, for which `FetchSchedule` takes no prefix.
   init(
     shards: ShardQueries, rules: Set<Rule>, shared: Set<Int>, ordinary: Query, _ rangeTable: RangeTable,
-    locksGaps: Bool, scanOrder: (Rewriter) -> KeepScanOrder?
+    locksGaps: Bool
   ) {
     (self.shards, self.shared) = (shards, shared)
     // These rules would move the columns that the arguments of lookups name.
     let rules = rules.subtracting([.groupJoins, .joinSubqueries])
     rewriter = shards.rewriter(by: rules)
-    self.scanOrder = scanOrder(rewriter)
     let narrowing = NarrowingPlanner(shards: shards.with(rangeTable), query: ordinary, links: [])
     prefixTable = locksGaps ? nil : narrowing.prefixTable()?.id
     islands = QueryParts(of: ordinary, rangeTable).islands.map { id in
@@ -66,13 +64,7 @@ struct LookupPlanner {
     let sizes = searches.compactMap { TableEstimates($0.relation, shards.rangeTable, shards.image) }
       .map { $0.isAnalyzed ? $0.rows : Self.assumedRows }
     guard sizes.contains(where: { $0 > Double(FetchSchedule.fewRows) }) else { return nil }
-    var used = QueryParts(of: root, rewriter.rangeTable).usedColumns
-    let rowOrders = spellingOrders(of: loops, for: searches)
-    let sorted = rowOrders.values.joined().map(\.expression)
-    for case .column(let id, let index, _) in rewriter.rangeTable.columns(in: sorted, of: Set(searches.map(\.relation)))
-    {
-      used[id, default: []].insert(index)
-    }
+    let used = QueryParts(of: root, rewriter.rangeTable).usedColumns
     let limited = Set(earlyStops.queriesUnderLimit(in: root).flatMap(\.ownRelations))
     var lookups: [TableLookup] = []
     var sources: [RangeTable.Source] = []
@@ -89,7 +81,7 @@ struct LookupPlanner {
       // Such a page is already sorted.
       if search.first?.paging?.followsLoops == true { rewriter.rangeTable.setScanOrder([], of: search.relation) }
     }
-    guard let query = ordering(loops, for: searches, rowOrders: rowOrders, in: root) else { return nil }
+    guard let query = ordering(loops, for: searches, in: root) else { return nil }
     var later = LaterBranches(rewriter)
     let marked = later.marking(query, after: Set(searches.filter { $0.first?.paging != nil }.map(\.relation)))
     var local = try finish(marked, rewriter, repeatable.replayedSites)
@@ -133,17 +125,6 @@ struct LookupPlanner {
     guard hasFullJoin else { return root }
     let full = IsolateJoins(rewriter, root: root)
     return rewriter.rewrite(root) { query, _ in full.apply(to: query) }
-  }
-
-  /// By paged table, the order that the rows of its SELECT need for `KeepSpelling`.
-  private func spellingOrders(of loops: [NestedLoops], for searches: [NestedLoops.Search]) -> [Int: [SortKey]] {
-    guard let scanOrder else { return [:] }
-    var orders: [Int: [SortKey]] = [:]
-    for search in searches where search.first?.paging != nil {
-      guard let loop = loops.first(where: { $0.order.contains(search.relation) }) else { continue }
-      orders[search.relation] = KeepSpelling(loop.query, scanOrder)?.position
-    }
-    return orders
   }
 
   private func isInUnion(_ relation: Int, _ root: Query) -> Bool {
@@ -296,9 +277,7 @@ struct LookupPlanner {
 
   /// Orders the joins that have lookups, and marks the ends of pages. nil if a join is out of the rewriter's reach, in the
   /// arguments of a function.
-  private func ordering(
-    _ all: [NestedLoops], for searches: [NestedLoops.Search], rowOrders: [Int: [SortKey]], in root: Query
-  ) -> Query? {
+  private func ordering(_ all: [NestedLoops], for searches: [NestedLoops.Search], in root: Query) -> Query? {
     let paged = Set(searches.filter { $0.first?.paging != nil }.map(\.relation))
     func beginsWithPages(_ loop: NestedLoops) -> Bool {
       guard !paged.isEmpty, case .subquery(let first) = rewriter.rangeTable[loop.order[0]].source, first.limit == nil
@@ -322,8 +301,7 @@ struct LookupPlanner {
       let ordered = loop.ordered(for: searches, isFixed: beginsWithPages(loop) || searches.contains(where: \.isSkipped))
       let pages = pages(of: loop).filter { unmarked.remove(searches[$0.lookup].relation) != nil }
       guard !pages.isEmpty else { return ordered }
-      let rowOrder = loop.order.compactMap { rowOrders[$0] }.first ?? []
-      return Paging.marking(ordered, pages: pages, rowOrder: rowOrder, &rewriter.rangeTable)
+      return Paging.marking(ordered, pages: pages, &rewriter.rangeTable)
     }
     var isOrdered = unmarked.isEmpty
     var walker = QueryWalker(rangeTable: rewriter.rangeTable)

@@ -167,7 +167,7 @@ struct NestedLoops {
         var found = search(id, without: Set(order[place...]), first: first),
         (found.rows ?? 0) * table.estimates.share(own(id)) > Self.fewRows
       else { continue }
-      if id == prefixTable, found.conjuncts.allSatisfy(BreakTies.isJoinOfColumns) { continue }
+      if id == prefixTable, found.conjuncts.allSatisfy(\.isJoinOfColumns) { continue }
       found.first?.orders[0] += rewriter.rangeTable[id].scanOrder
       searches = searches.filter { $0.relation != id } + [found]
     }

@@ -71,7 +71,7 @@ struct Paging {
     }
     // Most windows need all peers of a row. Otherwise a page may end wherever the order of the rows allows.
     followsLoops = select.isOrdered && wanted.isEmpty
-    let rowOrder = followsLoops ? rangeTable[id].scanOrder : select.rowOrder
+    let rowOrder = followsLoops ? rangeTable[id].scanOrder : select.isGrouped ? [] : select.rowOrder
     let finer = Array(rowOrder.prefix(while: isMerged))
     guard !followsLoops || finer == rowOrder else { return nil }
     let isRefined =
@@ -131,13 +131,10 @@ struct Paging {
   }
 
   /// `(query) UNION ALL SELECT NULL WHERE pg_page_ended(lookup) LIMIT …`.
-  ///
-  /// - Parameter rowOrder: applies unless the SELECT has its own.
   static func marking(
-    _ query: Query, pages: [(lookup: Int, boundary: Boundary?)], rowOrder: [SortKey], _ rangeTable: inout RangeTable
+    _ query: Query, pages: [(lookup: Int, boundary: Boundary?)], _ rangeTable: inout RangeTable
   ) -> Query {
     guard case .select(var select) = query.body else { preconditionFailure("only a SELECT has pages") }
-    if select.rowOrder.isEmpty { select.rowOrder = rowOrder }
     func number(_ value: Int) -> [TypedExpression] { [.constant(.integer(Int64(value)), .int8)] }
     let boundaries = pages.compactMap(\.boundary)
     let single = pages.filter { $0.boundary == nil }.map { number($0.lookup) }

@@ -17,9 +17,7 @@ struct GroupTable {
   init?(of query: Query, _ analyzer: Analyzer) {
     // For these aggregates, MariaDB sorts the rows.
     guard case .select(let select) = query.body, !select.groupBy.isEmpty,
-      !query.ownExpressions.flatMap(\.aggregates).contains(where: {
-        $0.isDistinct || KeepScanOrder.lists.contains($0.signature.name)
-      })
+      !query.ownExpressions.flatMap(\.aggregates).contains(where: { $0.isDistinct || $0.isList })
     else { return nil }
     (self.analyzer, self.query) = (analyzer, query)
     collect(select)

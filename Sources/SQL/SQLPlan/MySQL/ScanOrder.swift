@@ -60,7 +60,7 @@ struct ScanOrder {
 extension TablePaths {
   /// The path with the fewest rows by the estimates, whatever the parameters are. Else the narrowest index that has the order, or
   /// all columns.
-  fileprivate func favourite(before unread: Set<Int>, order: [SortKey]) -> AccessPath {
+  func favourite(before unread: Set<Int>, order: [SortKey]) -> AccessPath {
     let ranges = paths(before: unread, order: order, withScans: true).filter { path in
       path.tests.isEmpty && (path.semiJoin == nil || path.semiJoin?.asExistence != nil)
         && (path.isScan
@@ -85,6 +85,14 @@ extension TablePaths {
 }
 
 extension Select {
+  /// The order in which SQLite forms the groups. It takes the directions from an ORDER BY of the same length.
+  func groupOrder(in query: Query) -> [SortKey] {
+    groupBy.enumerated().map {
+      let isDescending = query.orderBy.count == groupBy.count && query.orderBy[$0].isDescending
+      return SortKey(expression: $1, isDescending: isDescending, nullsFirst: !isDescending)
+    }
+  }
+
   /// The order for which it is worth reading an index: that of the groups, the windows, MIN or MAX, or ORDER BY.
   func wantedOrder(in query: Query) -> [SortKey] {
     if !groupBy.isEmpty { return groupOrder(in: query) }

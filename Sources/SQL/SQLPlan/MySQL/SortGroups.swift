@@ -1,11 +1,19 @@
 /// Without ORDER BY, MariaDB returns groups in the order of GROUP BY. This writes that order out where a plan could give another.
-struct SortGroups {
-  let rewriter: Rewriter
+struct SortGroups: RewriteRule {
+  static let scope = RuleScope.root
+
+  private let rewriter: Rewriter
+
+  init?(_ context: RuleContext) {
+    guard context.facts.isMySQL else { return nil }
+    rewriter = context.rewriter
+  }
 
   func apply(to root: Query) -> Query? {
-    rewriter.rewrite(root) { query, isRoot in
-      guard isRoot || query.limit != nil else { return nil }
-      return rewriter.rewriteReturned(by: query) { sorted($0, isSubquery: $0 != query) }
+    var shown = ShownOrders(rewriter)
+    return rewriter.rewrite(root) { query, isRoot in
+      guard shown.includes(query, isRoot: isRoot), query.orderBy.isEmpty else { return nil }
+      return sorted(query, isSubquery: !isRoot && query.limit == nil)
     }
   }
 
@@ -29,34 +37,5 @@ struct SortGroups {
       let parts = index.parts.filter { columns.contains($0.column - 1) }
       return parts.contains(where: \.isDescending) || !columns.starts(with: parts.map { $0.column - 1 })
     }
-  }
-}
-
-extension SortGroups: RewriteRule {
-  static let scope = RuleScope.root
-
-  init?(_ context: RuleContext) {
-    guard context.facts.isMySQL else { return nil }
-    self.init(rewriter: context.rewriter)
-  }
-}
-
-extension Rewriter {
-  /// Applies a rule to the unsorted queries whose rows this one returns in their order, including itself.
-  fileprivate func rewriteReturned(by query: Query, _ rule: (Query) -> Query?) -> Query {
-    guard query.orderBy.isEmpty else { return query }
-    func returned(_ part: Query) -> Query { rewriteReturned(by: part, rule) }
-    var result = query
-    switch query.body {
-    case .setOperation(.union, isAll: true, let left, let right):
-      result.body = .setOperation(.union, isAll: true, left: returned(left), right: returned(right))
-    case .select(let select):
-      guard !select.isGrouped, select.from.count == 1,
-        case .relation(let id) = select.from[0], case .subquery(let source) = rangeTable[id].source
-      else { return rule(query) ?? query }
-      rangeTable.replace(id, .subquery(returned(source)))
-    default: break
-    }
-    return result
   }
 }

@@ -113,6 +113,16 @@ final class JoinPlanner {
     scans.min { $0.cost < $1.cost }.map { Search(join: join, plans: [$0]) }
   }
 
+  /// For a join that must begin with a scan. SQLite would scan any index that has the columns of the first conditions, and look up
+  /// each row, at ten times the cost.
+  func joinFromScan() -> Search? {
+    guard tables.count > 1, starts.isEmpty, tables.allSatisfy({ !$0.hasUnknownComparison && $0.keyTablePaths.isEmpty })
+    else { return nil }
+    let paths = (isOrdered ? [tables[0]] : tables).map { $0.favourite(before: own, order: []) }
+    let best = paths.compactMap(plan).min { $0.cost < $1.cost }
+    return (best ?? (isOrdered ? Search.Plan(paths: paths, cost: 0) : nil)).map { Search(join: join, plans: [$0]) }
+  }
+
   private var scans: [Search.Plan] {
     (isOrdered ? [tables[0]] : tables).compactMap { plan(from: AccessPath($0.table)) }
   }

@@ -62,43 +62,38 @@ package final class PathPlanner {
     func planner(_ goal: SearchGoal) -> JoinPlanner {
       JoinPlanner(self, writer, join, tables, isOrdered: select.isOrdered, goal: goal)
     }
-    guard writer.rangeTable.keepsScanOrder, !goal.ignoresOrder else { return hinted(planner(goal), tables) }
-    return searchInScanOrder(join, tables, isOrdered: select.isOrdered, goal, planner)
+    let showsOrder = writer.rangeTable.keepsScanOrder && !goal.ignoresOrder
+    let sorted = goal.order.isEmpty ? goal.wantedOrder : goal.order
+    if showsOrder, tables.count == 1,
+      let scan = ScanOrder(tables[0], before: Set(select.from.flatMap(\.relations)), sortedBy: sorted)
+    {
+      return search(in: scan, join, tables[0], goal, planner)
+    }
+    let joins = planner(goal)
+    return hinted(joins, tables) ?? (showsOrder || select.isOrdered ? joins.joinFromScan() : nil)
   }
 
-  /// In MySQL's dialect, a plan must give the order that split tables would have. It reads the index of each table's `ScanOrder`,
-  /// or sorts by that. If it can do neither without the risk of a slow plan, the order may differ.
-  private func searchInScanOrder(
-    _ join: FlatJoin, _ tables: [TablePaths], isOrdered: Bool, _ goal: SearchGoal,
-    _ planner: (SearchGoal) -> JoinPlanner
+  /// In MySQL's dialect, a plan must give the order that the table would have if it were split. It reads the index of the scan, or
+  /// sorts by that. If it can do neither without the risk of a slow plan, the order may differ.
+  private func search(
+    in scan: ScanOrder, _ join: FlatJoin, _ table: TablePaths, _ goal: SearchGoal, _ planner: (SearchGoal) -> JoinPlanner
   ) -> Search? {
-    let (order, sorted) = (join.inner + join.padded.map(\.relation), goal.order.isEmpty ? goal.wantedOrder : goal.order)
-    let scans = tables.indices.compactMap { ScanOrder(tables[$0], before: Set(order[$0...]), sortedBy: sorted) }
-    guard scans.count == tables.count, tables.count == 1 || isOrdered else {
-      // There is no order to keep. But other joins are left to SQLite, whose order `JoinOrders` can mostly foresee.
-      let isPage = goal.takesSortKeys && !goal.order.isEmpty && goal.wantedRows != nil
-      return isPage || tables.count == 1 || tables.contains { $0.table.hints != nil }
-        ? hinted(planner(goal), tables) : nil
-    }
-    let (first, canSort) = (scans[0], goal.takesSortKeys && !join.conjuncts.contains(where: \.isVolatile))
+    let canSort = goal.takesSortKeys && !join.conjuncts.contains(where: \.isVolatile)
+    var whole = goal
+    if canSort { whole.order += scan.keys }
+    let rivals = planner(whole)
     // Where no sort can restore the order, only a search that may be far better is worth another one.
-    let hasRival = planner(goal).starts.contains { path in
-      let isOther = path.index != first.path.index || path.sources != first.path.sources || !path.tests.isEmpty
+    let hasRival = rivals.starts.contains { path in
+      let isOther = path.index != scan.path.index || path.sources != scan.path.sources || !path.tests.isEmpty
       return (isOther || path.isBlocking && goal.wantedRows != nil) && (canSort || !path.testsOnlyFlags)
     }
-    if hasRival || canSort && forcedPath > 0 {
-      var whole = goal
-      if canSort { whole.order += first.keys }
-      if var search = hinted(planner(whole), tables) {
-        search.tieBreakers = canSort ? first.keys : []
-        return search
-      }
+    if hasRival || canSort && forcedPath > 0, var search = hinted(rivals, [table]) {
+      search.tieBreakers = canSort ? scan.keys : []
+      return search
     }
-    // SQLite may find a better path by conditions that hold only for some parameters, or join by an index that it builds.
-    guard !tables.contains(where: { $0.hasUnknownComparison || $0.indexedConditions.contains { !$0.tests.isEmpty } }),
-      scans.dropFirst().allSatisfy({ $0.path.joinCondition() != nil && $0.path.semiJoin == nil })
-    else { return nil }
-    return Search(join: join, plans: [Search.Plan(paths: scans.map(\.path), cost: 0)])
+    // SQLite may find a better path by conditions that hold only for some parameters.
+    guard !table.hasUnknownComparison, table.indexedConditions.allSatisfy(\.tests.isEmpty) else { return nil }
+    return Search(join: join, plans: [Search.Plan(paths: [scan.path], cost: 0)])
   }
 
   /// SQLite knows nothing of hints, so it gets no choice if there are any.

@@ -78,8 +78,9 @@ extension SearchGoal {
     takesSortKeys = !select.isGrouped && select.distinct == .no && !outputs.contains(where: \.isVolatile)
     wantedRows = given
     guard let limit = query.limit else { return }
-    // Without ORDER BY, all pages must get the same plan.
-    let counts = [limit] + (order.isEmpty ? [] : [query.offset].compactMap(\.self))
+    // All pages must get the same plan, unless sort keys give all plans one order.
+    let isDecided = takesSortKeys || select.isGrouped || Set(select.targets).isSubset(of: order.map(\.expression))
+    let counts = [limit] + (order.isEmpty || !isDecided ? [] : [query.offset].compactMap(\.self))
     wantedRows =
       counts.count == 1 ? limit : .inline(Self.sumOfCounts, counts, .int8)
     if !counts.allSatisfy({ $0.relations.isEmpty && $0.isPushable }) { wantedRows = Self.someRows }

@@ -12,12 +12,11 @@ final class QueryPlanner {
   private let parts: QueryParts
   private var image: Image
   private let evaluate: Planner.Evaluate?
-  /// See `RuleContext`.
+  /// Whether one shard runs the query, so that other plans serve only snapshots from before a move.
   private var isFallback = false
 
   private var query: Query { facts.query }
   private var rules: Set<Rule> { facts.rules }
-  /// See `KeepScanOrder`.
   var keepsScanOrder: Bool { facts.keepsScanOrder }
 
   init(rangeTable given: RangeTable, planner: Planner, query analyzed: Query, isMySQL: Bool = false) {
@@ -70,11 +69,7 @@ final class QueryPlanner {
   private func shards(_ rangeTable: RangeTable) -> ShardQueries { facts.shards(rangeTable, image) }
 
   private func optimizer(by rules: Set<Rule>) -> Optimizer {
-    optimizer(Rewriter(rangeTable: rangeTable, image: image, rules: rules, paths: facts.paths))
-  }
-
-  private func optimizer(_ rewriter: Rewriter) -> Optimizer {
-    Optimizer(rewriter: rewriter, facts: facts, isFallback: isFallback)
+    Optimizer(rewriter: Rewriter(rangeTable: rangeTable, image: image, rules: rules, paths: facts.paths), facts: facts)
   }
 
   /// LIMIT and OFFSET given by parameters.
@@ -156,11 +151,10 @@ final class QueryPlanner {
     if rules.contains(.lookUpRows) {
       let planner = LookupPlanner(
         shards: merged, rules: rules, shared: facts.collector.shared, ordinary: cut, rewriter.rangeTable,
-        locksGaps: facts.isMySQL && facts.identifiesRows,
-        scanOrder: { KeepScanOrder(optimizer($0).context(.cutting, query)) })
+        locksGaps: facts.isMySQL && facts.identifiesRows)
       // The ordinary plan serves where this one cannot be written.
       lookups = try? planner.plan(query) { (query, rewriter, sites) throws(SQLError) in
-        try localPlan(optimizer(rewriter).run(.cutting, on: query), rewriter, replaying: sites)
+        try localPlan(Optimizer(rewriter: rewriter, facts: facts).run(.cutting, on: query), rewriter, replaying: sites)
       }
     }
     var local = try localPlan(cut, rewriter, replaying: lookups?.replayedSites ?? [:])

@@ -3,8 +3,6 @@ import SQLTypes
 
 /// `(a UNION ALL b) JOIN c ORDER BY … LIMIT …` becomes `(a JOIN c) UNION ALL (b JOIN c)`, so that `LimitBranches` applies.
 /// A condition that shards cannot apply, such as EXISTS, moves into the branches in the same way.
-///
-/// In MySQL's dialect it also applies to large unsplit tables, so that a split does not change the order of the rows.
 struct JoinBranches: RewriteRule {
   static let settings: [Rule] = [.splitLimit, .lookUpRows]
   static let scope = RuleScope.root
@@ -13,11 +11,10 @@ struct JoinBranches: RewriteRule {
 
   private let rewriter: Rewriter
   private var root: Query
-  private let keepsOrder: Bool
 
   init?(_ context: RuleContext) {
     guard context.facts.rangeTable.entries.count > 3 else { return nil }
-    (rewriter, root, keepsOrder) = (context.rewriter, context.root, context.facts.isMySQL)
+    (rewriter, root) = (context.rewriter, context.root)
   }
 
   func apply(to root: Query) -> Query? {
@@ -25,7 +22,7 @@ struct JoinBranches: RewriteRule {
     let inlines = root.limit != nil && !root.commonTables.isEmpty && rewriter.rules.contains(.mergeSubqueries)
     var isChanged = false
     var query = inlines ? CommonTableMoves(rewriter: rewriter).inlining(in: root) : root
-    if rewriter.rangeTable.entries.contains(where: { Self.union(in: $0, rewriter, orLarge: keepsOrder) != nil }) {
+    if rewriter.rangeTable.entries.contains(where: { union(in: $0) != nil }) {
       if rewriter.rules.contains(.mergeSubqueries) {
         let shared = PredicateCollector(rangeTable: rewriter.rangeTable, query: query, rules: []).shared
         query = rewriter.rewrite(query) { query, _ in
@@ -35,7 +32,7 @@ struct JoinBranches: RewriteRule {
       var rule = self
       rule.root = query
       query = rewriter.rewrite(query) { query, _ in
-        let result = rule.joiningBranches(of: query) ?? rule.breakingTies(of: query)
+        let result = rule.joiningBranches(of: query)
         if result != nil { isChanged = true }
         return result
       }
@@ -46,29 +43,20 @@ struct JoinBranches: RewriteRule {
     return nil
   }
 
-  /// The entry's query, if that is a UNION ALL over a split table, or optionally over large ones.
-  private static func union(in entry: RangeTable.Entry, _ rewriter: Rewriter, orLarge: Bool) -> Query? {
+  /// The entry's query, if that is a UNION ALL over a split table.
+  private func union(in entry: RangeTable.Entry) -> Query? {
     guard case .subquery(let union) = entry.source, !entry.isLateral, let branches = union.plainBranches,
-      (2...maximumBranches).contains(branches.count),
-      rewriter.readsPieces(union) || orLarge && readsOnlyLargeTables(union, rewriter),
+      (2...Self.maximumBranches).contains(branches.count), rewriter.readsPieces(union),
       branches.allSatisfy({ $0.columns.map(\.type) == union.columns.map(\.type) })
     else { return nil }
     return union
   }
 
-  /// On one shard, it is cheaper to store a small union and begin the join with it.
-  private static func readsOnlyLargeTables(_ union: Query, _ rewriter: Rewriter) -> Bool {
-    let tables = QueryParts(of: union, rewriter.rangeTable).tables
-    return tables.compactMap { TableEstimates($0, rewriter.rangeTable, rewriter.image)?.rows }.min() ?? 0
-      > Double(FetchSchedule.fewRows)
-  }
-
   private func joiningBranches(of query: Query) -> Query? {
-    guard query.limit != nil || showsBranches(query), case .select(let select) = query.body,
+    guard query.limit != nil, case .select(let select) = query.body,
       query.ownRelations.count > 1 || select.condition?.isPushable == false,
       let id = leadingRelation(query, select), select.from.filterable.contains(id),
-      let union = Self.union(in: rewriter.rangeTable[id], rewriter, orLarge: keepsOrder),
-      let branches = union.plainBranches,
+      let union = union(in: rewriter.rangeTable[id]), let branches = union.plainBranches,
       !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select)
     else { return nil }
     let columns = rewriter.rangeTable.columns(in: select.outputs(query), of: Set(query.ownRelations))
@@ -80,37 +68,7 @@ struct JoinBranches: RewriteRule {
     let all = joins.dropFirst().reduce(joins[0]) {
       Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
     }
-    let result = rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
-    if keepsOrder, query.limit != nil { _ = LimitBranches(rewriter: rewriter, shared: []).apply(to: result) }
-    return result
-  }
-
-  /// Whether a MySQL client sees the order of an inner join over pieces. One shard would join one branch after another.
-  private func showsBranches(_ query: Query) -> Bool {
-    guard keepsOrder, query.orderBy.isEmpty, case .select(let select) = query.body else { return false }
-    return select.from.filterable.count > 1 && query == root && rewriter.readsPieces(query)
-  }
-
-  /// A join that is sorted by a table needs no copies. On one shard too, it gets the order that `BreakTies` gives it over pieces.
-  private func breakingTies(of query: Query) -> Query? {
-    guard keepsOrder, query.limit != nil, case .select(let select) = query.body,
-      let key = query.orderBy.first?.expression,
-      case .column(let first, _, _) = key, EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed(key),
-      case let unions = query.ownRelations.filter({
-        Self.union(in: rewriter.rangeTable[$0], rewriter, orLarge: true) != nil
-      }),
-      !unions.isEmpty, isPlainJoin(query, select),
-      query.ownRelations.allSatisfy({
-        unions.contains($0) || TableEstimates($0, rewriter.rangeTable, rewriter.image)?.rowKey != nil
-      })
-    else { return nil }
-    let ties = TieKeys(rewriter: rewriter, select: select) { _ in select.joinConditions?.inner ?? [] }
-    guard let leading = ties.leading(first, after: query.orderBy) else { return nil }
-    var result = query
-    let others = query.ownRelations.filter { $0 != first }
-    result.orderBy +=
-      leading + others.indices.flatMap { ties.keys(others[$0], unread: others[$0...], after: query.orderBy) }
-    return result
+    return rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
   }
 
   /// The relation whose branches get the copies. If an unsorted join without WHERE begins with it, `Paging` needs none.
@@ -119,10 +77,7 @@ struct JoinBranches: RewriteRule {
     guard key.map(EarlyStops(rewriter: rewriter, predicates: [:]).isIndexed) != false,
       let first = key?.relations.first ?? query.ownRelations.first
     else { return nil }
-    if keepsOrder, key == nil, case .table = rewriter.rangeTable[first].source {
-      return query.ownRelations.first { Self.union(in: rewriter.rangeTable[$0], rewriter, orLarge: true) != nil }
-    }
-    return key == nil && select.condition == nil && query.limit != nil ? nil : first
+    return key == nil && select.condition == nil ? nil : first
   }
 
   private func hasWith(_ query: Query) -> Bool {
@@ -158,7 +113,7 @@ struct JoinBranches: RewriteRule {
     return branches.map { branch in
       let copy = rewriter.rangeTable.copy(join)
       rewriter.rangeTable.replace(copy.ownRelations[place], .subquery(branch))
-      return keepsOrder ? MergeSubqueries(rewriter: rewriter, shared: []).merging(into: copy) ?? copy : copy
+      return copy
     }
   }
 }

@@ -43,19 +43,15 @@ package struct Optimizer {
     (DropDistinct.self, [.distributed]),
     (StoreRowCounts.self, [.distributed]),
     (LimitBranches.self, [.distributed]),
-    (KeepScanOrder.self, [.distributed]),
-    (BreakTies.self, [.distributed]),
+    (CompleteOrder.self, [.distributed]),
     (JoinSubqueries.self, [.oneShard, .beforeCutting]),
 
     (PushSubqueries.self, [.cutting]),
     (SplitLimit.self, [.cutting]),
     (SplitAggregates.self, [.cutting]),
-    (SortRowsOfGroups.self, [.cutting]),
     (GroupJoins.self, [.cutting]),
 
     (OrderJoins.self, [.oneShard, .joinOrder]),
-    (JoinOrders.self, [.oneShard]),
-    (ScanJoinsByKey.self, [.oneShard]),
 
     (FilterSubqueries.self, [.indexes]),
     (ProbeExtremes.self, [.indexes]),
@@ -90,11 +86,9 @@ package struct Optimizer {
 
   let rewriter: Rewriter
   let facts: QueryFacts
-  /// See `RuleContext`.
-  var isFallback = false
 
   func run(_ stage: Stage, on query: Query) -> Query {
-    var context = context(stage, query)
+    var context = RuleContext(stage: stage, rewriter: rewriter, facts: facts, root: query)
     for pass in Self.passes[stage.rawValue] {
       var rules: [(rule: any RewriteRule, scope: RuleScope)] = []
       for entry in pass {
@@ -114,10 +108,6 @@ package struct Optimizer {
       context.root = rules[0].scope == .root ? apply(to: root, isRoot: true) : rewriter.rewrite(root, by: apply)
     }
     return context.root
-  }
-
-  func context(_ stage: Stage, _ query: Query) -> RuleContext {
-    RuleContext(stage: stage, rewriter: rewriter, facts: facts, root: query, isFallback: isFallback)
   }
 
   private func isEnabled(_ entry: Entry) -> Bool {

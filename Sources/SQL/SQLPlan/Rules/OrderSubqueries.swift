@@ -19,7 +19,7 @@ struct OrderSubqueries: RewriteRule {
       query.ownRelations.allSatisfy(isComputed), select.from.allSatisfy(\.nullableRelations.isEmpty)
     else { return nil }
     let conjuncts = select.conditions.flatMap(\.conjuncts)
-    let joins = conjuncts.filter(BreakTies.isJoinOfColumns).map(\.relations)
+    let joins = conjuncts.filter(\.isJoinOfColumns).map(\.relations)
     var order = [query.ownRelations[0]]
     while case let open = query.ownRelations.filter({ !order.contains($0) }), !open.isEmpty {
       guard let next = open.first(where: { id in joins.contains { $0.subtracting(order) == [id] } }) else { return nil }

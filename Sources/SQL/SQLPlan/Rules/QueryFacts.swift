@@ -16,7 +16,6 @@ final class QueryFacts {
 
   lazy var parts = QueryParts(of: query, rangeTable)
   lazy var collector = PredicateCollector(rangeTable: rangeTable, query: query, rules: rules)
-  lazy var joinOrders = JoinOrders(of: query, shards(rangeTable, paths.image))
 
   init(
     of query: Query, _ rangeTable: RangeTable, paths: PathPlanner, rules: Set<Rule>, skippedRule: String?, isMySQL: Bool
@@ -45,7 +44,7 @@ final class QueryFacts {
     return !parts.isVolatile || RepeatableQuery(query, rangeTable, pushed: [])?.replayedSites.isEmpty == true
   }
 
-  /// See `KeepScanOrder`.
+  /// Whether `CompleteOrder` sorts the rows of pieces in the order of a scan.
   var keepsScanOrder: Bool { isMySQL && readsTable(where: paths.image.hasPieces) }
 
   func readsTable(where test: (TableDefinition) -> Bool) -> Bool {

@@ -33,8 +33,6 @@ struct RuleContext {
   let facts: QueryFacts
   /// The query as the earlier passes have left it.
   var root: Query
-  /// Whether one shard runs the query, so that this plan serves only snapshots from before a move.
-  let isFallback: Bool
 
   var shards: ShardQueries { facts.shards(rewriter.rangeTable, rewriter.image) }
 }

@@ -5,33 +5,24 @@ import SQLTypes
 /// If not all tables can run together, one is grouped below the join, by all its columns that the rest of the query uses. A
 /// group then joins with the same rows as each of its members would (Yan and Larson, Eager Aggregation and Lazy Aggregation,
 /// 1995).
+///
+/// If the groups have a `Select.rowOrder`, shards return its keys with each group, outside of any aggregate. SQLite takes such columns
+/// from the row that decides MIN or MAX, or else from the first one. The compute node combines the parts in that order.
 struct SplitAggregates: RewriteRule {
   static let settings: [Rule] = [.splitAggregates]
 
   private let rewriter: Rewriter
-  private let scanOrder: KeepScanOrder?
-  /// That of the query which is being split.
-  private var spelling: KeepSpelling?
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
-  init(_ context: RuleContext) { (rewriter, scanOrder) = (context.rewriter, KeepScanOrder(context)) }
+  init(_ context: RuleContext) { rewriter = context.rewriter }
 
-  init(rewriter: Rewriter) { (self.rewriter, scanOrder) = (rewriter, nil) }
+  init(rewriter: Rewriter) { self.rewriter = rewriter }
 
   func apply(to query: Query) -> Query? {
-    var rule = self
-    rule.spelling = scanOrder.flatMap { KeepSpelling(query, $0) }
-    return rule.splitting(query)
-  }
-
-  private func splitting(_ query: Query) -> Query? {
     guard case .select(var select) = query.body, !select.from.isEmpty, SharedValues(select, query) == nil else {
       return nil
     }
-    if select.distinct == .all, !select.isGrouped, !select.hasWindows, !select.targets.contains(where: \.isVolatile) {
-      (select.groupBy, select.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
-      select.rowOrder = []
-    }
+    select = select.distinctAsGroups ?? select
     let grouped = query.with(select)
     let aggregates = grouped.ownExpressions.flatMap(\.aggregates).withoutRepeats
     guard select.isGrouped, aggregates.allSatisfy({ $0.isDistinct || $0.signature.parts != nil && !$0.dependsOnOrder })
@@ -97,7 +88,7 @@ struct SplitAggregates: RewriteRule {
       isWorthIt(keys), !keys.isEmpty || outer.groupBy.isEmpty
     else { return nil }
     var parts = aggregates.filter { !$0.isDistinct }
-    if spelling != nil, let place = parts.firstIndex(of: FirstRows.marker) { parts.append(parts.remove(at: place)) }
+    if !outer.rowOrder.isEmpty, let place = parts.firstIndex(of: FirstRows.marker) { parts.append(parts.remove(at: place)) }
     // A routine in WHERE often guards an expression that fails for other rows, and the island still has those rows.
     let computed = keys + parts.flatMap { TypedExpression.aggregate($0).children }
     guard outer.condition?.callsRoutine != true || computed.allSatisfy(\.unwrapped.children.isEmpty) else { return nil }
@@ -105,11 +96,12 @@ struct SplitAggregates: RewriteRule {
     (inner.groupBy, inner.hasAggregates) = (keys, !parts.isEmpty)
     inner.targets = keys + parts.map { .aggregate($0.partial) }
     guard !inner.targets.isEmpty else { return nil }
-    let position = (spelling?.position ?? []).map(\.expression).filter { $0.relations.isSubset(of: relations) }
+    let position = outer.rowOrder.map(\.expression).filter { $0.relations.isSubset(of: relations) }
     inner.targets += carried + position
     guard rewriter.colocation(of: Query(inner)) != nil else { return nil }
     var island = Query(inner)
-    if let order = spelling?.backwardOrder, order.map(\.expression) == keys { island.orderBy = order }
+    // Shards too must read the index backwards.
+    if outer.rowOrder.contains(where: \.isDescending), outer.groupBy == keys { island.orderBy = outer.groupOrder(in: query) }
     var query = query
     if let order = orderOfFirstGroups(query, outer, by: keys) {
       (query.orderBy, island.orderBy, island.limit) = (order, order, query.limitPlusOffset)
@@ -117,14 +109,14 @@ struct SplitAggregates: RewriteRule {
     let (node, columns) = rewriter.addIsland(island)
     var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
     replacements.merge(zip(carried, columns.dropFirst(keys.count + parts.count))) { $1 }
+    replacements.merge(zip(position, columns.suffix(position.count))) { known, _ in known }
     for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
       replacements[.aggregate(call)] = .aggregate(call.combining(column))
     }
     outer.from = outer.from.map { $0.replacing(.relation(relations[0]), by: node) }
     var result = query.with(outer).mapExpressions { $0.replacing(replacements) }
     (result.limit, result.offset) = (query.limit, query.offset)
-    let positionColumns = Dictionary(zip(position, columns.suffix(position.count))) { first, _ in first }
-    return spelling?.sortingRows(of: result, columns: positionColumns) ?? result
+    return result
   }
 
   /// If the keys alone order the groups, each of the first groups is also among the first ones of every partition that has it.
@@ -135,7 +127,7 @@ struct SplitAggregates: RewriteRule {
     else { return nil }
     let order = query.orderBy.isEmpty ? outer.groupOrder(in: query) : query.orderBy
     let sortsAsItGroups = keys.map(\.type).allSatisfy {
-      $0.groupingFunction == nil && (!$0.isFoldedText || spelling != nil)
+      $0.groupingFunction == nil && (!$0.isFoldedText || !outer.rowOrder.isEmpty)
         && $0.sqliteOrderCollation == $0.equalityCollation
     }
     return sortsAsItGroups && !keys.isEmpty && Set(keys) == Set(outer.groupBy)
@@ -144,14 +136,17 @@ struct SplitAggregates: RewriteRule {
   }
 
   /// What the island must group by; nil if the rest of the query could tell its groups from their rows.
-  /// `carried` has the columns that come from the same row of a group as its `KeepSpelling.position`.
+  /// `carried` has the columns that come from the same row of a group as the keys of `Select.rowOrder`.
   private func keys(
     of relations: Set<Int>, _ query: Query, _ outer: Select, _ aggregates: [TypedExpression.AggregateCall]
   ) -> (keys: [TypedExpression], carried: [TypedExpression])? {
     let conditions = outer.conditions
     guard !conditions.contains(where: \.isVolatile), !isUsedInSubqueries(relations, query) else { return nil }
     let values = outer.groupBy + aggregates.filter(\.isDistinct).flatMap { TypedExpression.aggregate($0).children }
-    var keys = values.filter { !$0.relations.isEmpty && $0.relations.isSubset(of: relations) && $0.isPushable }
+    func isOwn(_ value: TypedExpression) -> Bool {
+      !value.relations.isEmpty && value.relations.isSubset(of: relations) && value.isPushable
+    }
+    var keys = values.filter(isOwn)
     func columns(in part: TypedExpression, except known: [TypedExpression]) -> [TypedExpression] {
       if known.contains(part) { return [] }
       if case .column(let relation, _, _) = part { return relations.contains(relation) ? [part] : [] }
@@ -161,13 +156,19 @@ struct SplitAggregates: RewriteRule {
     let exact = (conditions + values.filter { !keys.contains($0) }).flatMap { columns(in: $0, except: []) }
     guard exact.allSatisfy(\.type.isEqualOnlyToItself), !values.contains(where: \.isVolatile) else { return nil }
     keys += exact
-    keys += (spelling?.extraKeys ?? []).filter {
-      !$0.relations.isEmpty && $0.relations.isSubset(of: relations) && $0.isPushable
+    // Several extremes come from several rows, and each has the spelling of its own.
+    let extremes = aggregates.filter { ["min", "max"].contains($0.signature.name) }
+    if !outer.rowOrder.isEmpty, aggregates.contains(where: \.type.isFoldedText),
+      extremes.count + aggregates.count(where: \.isList) > 1
+    {
+      keys += extremes.flatMap(\.arguments).filter(isOwn)
     }
     // Any other column is the same for all rows of a group, or comes from its first row.
-    let others = query.ownExpressions.flatMap { columns(in: $0, except: keys) }
+    var unsorted = outer
+    unsorted.rowOrder = []
+    let others = query.with(unsorted).ownExpressions.flatMap { columns(in: $0, except: keys) }
     // Without keys, an empty partition would return NULL for them.
-    let areCarried = spelling != nil && !keys.isEmpty && relations.count == 1 && query.ownRelations.count == 1
+    let areCarried = !outer.rowOrder.isEmpty && !keys.isEmpty && relations.count == 1 && query.ownRelations.count == 1
     return areCarried ? (keys.withoutRepeats, others.withoutRepeats) : ((keys + others).withoutRepeats, [])
   }
 
@@ -184,6 +185,16 @@ struct SplitAggregates: RewriteRule {
       expression.visit(intoQueries: false) { if case .subquery(let subquery) = $0 { walker.walk(subquery.query) } }
     }
     return isUsed
+  }
+}
+
+extension Select {
+  /// The same with GROUP BY in place of DISTINCT; nil if it has no such form.
+  var distinctAsGroups: Select? {
+    guard distinct == .all, !isGrouped, !hasWindows, !targets.contains(where: \.isVolatile) else { return nil }
+    var select = self
+    (select.groupBy, select.distinct, select.rowOrder) = (targets.filter { !$0.isRowIndependent }, .no, [])
+    return select.isGrouped ? select : nil
   }
 }
 

@@ -138,12 +138,7 @@ extension SQLWriter {
       text += " FROM " + items.joined(separator: select.isOrdered ? " CROSS JOIN " : ", ")
     }
     if source == nil, search == nil, let condition = select.condition {
-      text += " WHERE "
-      // If an index has all columns of the first conditions, SQLite scans that and looks up each row, at ten times the cost.
-      if let (id, index) = unindexedColumn, select.from.first == .relation(id) {
-        text += "typeof(\(try column(id, index))) <> '' AND "
-      }
-      text += try filter(condition)
+      text += " WHERE " + (try filter(condition))
     }
     if source == nil, let narrowedRelation, select.from.flatMap(\.relations).contains(narrowedRelation) {
       text += SQLText(slot: .keys(hasCondition: select.condition != nil))

@@ -42,8 +42,6 @@ struct SQLWriter {
   /// How likely conditions are, and by relation the columns whose groups must come from a sort: see `ShardQueries`.
   var likelihoods: [TypedExpression: Double] = [:]
   var sortedColumns: [Int: Set<Int>] = [:]
-  /// A used column of the table that an ordered join scans, which none of its indexes has.
-  var unindexedColumn: (relation: Int, index: Int)?
   /// The SELECT that reads this relation gets `SQLTemplate.Part.keys`.
   var narrowedRelation: Int?
   /// nil: SQLite chooses all indexes.

@@ -228,3 +228,22 @@ extension Select {
     return (inner, left)
   }
 }
+
+extension TypedExpression {
+  /// Whether it is an equality between relations.
+  var isJoin: Bool {
+    if case .call(let call) = self { call.signature.isNativeEquality && relations.count > 1 } else { false }
+  }
+
+  var isJoinOfColumns: Bool { isJoin && children.allSatisfy(\.unwrapped.isColumn) }
+}
+
+extension TypedExpression.AggregateCall {
+  /// Whether it shows the order of its rows, as GROUP_CONCAT does.
+  var isList: Bool { ["string_agg", "array_agg"].contains(signature.name) }
+}
+
+extension SQLType {
+  /// Whether different strings can be equal.
+  var isFoldedText: Bool { category == .string && !isEqualOnlyToItself }
+}

@@ -213,8 +213,8 @@ struct Select: Hashable {
   var hasWindows = false
   /// Whether SQLite must join FROM in its order.
   var isOrdered = false
-  /// The order into which the compute node brings the joined rows before windows, DISTINCT and ORDER BY get them. It only decides
-  /// ties, so a rule may drop it. Without windows, it begins with ORDER BY.
+  /// The order into which the compute node brings the joined rows before groups, windows, DISTINCT and ORDER BY get them. It only
+  /// decides ties, so a rule may drop it. Without groups and windows, it begins with ORDER BY.
   var rowOrder: [SortKey] = []
 
   /// Whether rows are grouped, possibly into a single group.
