@@ -81,7 +81,7 @@ struct Case: Sendable, CustomTestStringConvertible {
 
   private static let staleRequests = 5
 
-  private static func selects(_ variable: String, _ names: String...) -> Bool {
+  static func selects(_ variable: String, _ names: String...) -> Bool {
     let wanted = ProcessInfo.processInfo.environment[variable]?.words ?? []
     return wanted.isEmpty || names.contains(where: wanted.contains)
   }

@@ -7,6 +7,10 @@ struct Recording {
 
   @Test(.enabled(if: port != nil, "only with tools/test-sql --record"))
   func record() async throws {
+    if Case.selected.isEmpty, !RuleFiles.selected.isEmpty {
+      for failure in try await RuleFiles.failures(isRecording: true) { Issue.record("\(failure)") }
+      return
+    }
     var source = try #require(Case.selected.first)
     var file = try source.read()
     for condition in Set(file.statements.flatMap(\.differences).map(\.condition)) {

@@ -4,7 +4,7 @@ final class Sessions {
   private let address: Address
   private let layout: Layout
   private let isPrepared: Bool
-  private let splitter: Splitter?
+  let splitter: Splitter?
   private let detour: Detour?
   private var waiting = 0
   private var clients: [String: any SQLClient] = [:]

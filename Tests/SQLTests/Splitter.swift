@@ -18,6 +18,14 @@ final class Splitter {
     client = cluster.client(named: "splitter")
   }
 
+  /// The newest metadata. Blocks; not for the loop.
+  nonisolated var image: Image {
+    onLoop {
+      _ = try? await self.client.catchUp()
+      return self.client.image
+    }
+  }
+
   /// Splits each new table into three pieces, of which one goes to the other shard. Blocks; not for the loop.
   nonisolated func splitNewTables() throws(ClientFailure) {
     let failure: String? = onLoop {

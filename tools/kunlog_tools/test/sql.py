@@ -25,6 +25,7 @@ from .builds import TEST_PROGRAM, TIMEOUT_SECONDS, build, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
 LAYOUTS = ["one-shard", "spread", "partitions", "pieces", "mysql-shard"]
+PEERS = ["postgresql", "mysql"]
 PROTOCOLS = ["simple", "prepared", "wrapped"]
 
 
@@ -91,8 +92,10 @@ def main() -> int:
     if arguments.layout == "mysql-shard":
         return run_on_mysql_shard(program, environment)
     environment["KUNLOG_SQL_WRAPPERS"] = "all"
-    is_wrapped = arguments.layout in ("", "spread") and (not paths or any(path.parent.name != "kunlog" for path in paths))
+    is_wrapped = arguments.layout in ("", "spread") and (not paths or any(path.parent.name in PEERS for path in paths))
     protocols = [arguments.protocol] if arguments.protocol else PROTOCOLS if is_wrapped else PROTOCOLS[:2]
+    if not paths or any(path.parent.name == "rules" for path in paths):
+        protocols = [*protocols, "rules"]
     print(f"running {len(paths) or 'all'} files …", flush=True)
     commands = [swift_tests(program, rf"^SQLTests\.FileTests/{name}") for name in protocols]
     with ThreadPoolExecutor() as lanes:

@@ -11,6 +11,8 @@ struct Search {
     var probe: Probe?
     /// The estimate for finding all rows.
     var cost: Double
+    /// See `FirstKeys`. The plan then tests only this condition, whose subqueries follow its path.
+    var firstKeys: TypedExpression?
 
     var tests: [TypedExpression] { paths.flatMap(\.tests) }
   }

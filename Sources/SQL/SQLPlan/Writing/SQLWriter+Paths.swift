@@ -10,7 +10,15 @@ extension SQLWriter {
     var goal = SearchGoal(select, query, wantedRows: wanted)
     if isOperand { goal.takesSortKeys = false }
     if rangeTable.keepsScanOrder { goal.wantedOrder = select.wantedOrder(in: query) }
-    return plannedSearch(select, goal, mayBeMerged: isInSource && query.plainBranches != nil)
+    if let fixedPath { return FlatJoin(select).map { Search(join: $0, plans: [.init(paths: [fixedPath], cost: 0)]) } }
+    var search = plannedSearch(select, goal, mayBeMerged: isInSource && query.plainBranches != nil)
+    if select.collectsFirstKeys, let found = search, found.join.inner.count == 1,
+      let table = paths?.paths(of: found.join.inner[0], where: found.join.conjuncts, self),
+      let keys = FirstKeys(of: query, table)
+    {
+      search?.plans = found.plans.flatMap(keys.plans)
+    }
+    return search
   }
 
   /// - Parameter mayBeMerged: SQLite may make it a part of a join, for which another index may be the best.
@@ -34,7 +42,8 @@ extension SQLWriter {
     let varying = search.join.conjuncts.filter { conjunct in
       // See `rely`. Within a choice, a subquery could have none of its own.
       plans.contains {
-        $0.replaced[conjunct] != nil || !conjunct.hasSubquery && $0.paths.contains(where: \.searchesKeyTable)
+        $0.firstKeys != nil || $0.replaced[conjunct] != nil
+          || !conjunct.hasSubquery && $0.paths.contains(where: \.searchesKeyTable)
       }
     }
     func head(_ plan: Search.Plan, _ writer: inout SQLWriter) throws(SQLError) -> SQLText {
@@ -97,6 +106,12 @@ extension SQLWriter {
   {
     guard !plan.paths.isEmpty else {
       return (try from(join.node(join.inner), isNested: false), "", varying.isEmpty ? [] : [try filter(all: varying)])
+    }
+    if let keys = plan.firstKeys {
+      fixedPath = plan.paths[0]
+      fixedPath?.tests = []
+      defer { fixedPath = nil }
+      return (tablet(plan.paths[0].relation, .rowKey), "", [try expression(keys)])
     }
     let outer = (indexNames, replacements)
     defer { (indexNames, replacements) = outer }

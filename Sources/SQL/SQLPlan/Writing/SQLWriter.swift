@@ -50,6 +50,8 @@ struct SQLWriter {
   var usedColumns: [Int: Set<Int>] = [:]
   /// The indexes of the plan that is being written.
   var indexNames: [Int: IndexName] = [:]
+  /// The path that all subqueries of `FirstKeys` take, while they are written.
+  var fixedPath: AccessPath?
   /// False within a `PathChoice`.
   var offersChoices = true
   /// Inside an entry of FROM or WITH, which SQLite may merge into the query around it.

@@ -216,6 +216,8 @@ struct Select: Hashable {
   /// The order into which the compute node brings the joined rows before groups, windows, DISTINCT and ORDER BY get them. It only
   /// decides ties, so a rule may drop it. Without groups and windows, it begins with ORDER BY.
   var rowOrder: [SortKey] = []
+  /// Whether a plan that reads an index in the order of ORDER BY may use `FirstKeys`.
+  var collectsFirstKeys = false
 
   /// Whether rows are grouped, possibly into a single group.
   var isGrouped: Bool { hasAggregates || !groupBy.isEmpty || having != nil }
