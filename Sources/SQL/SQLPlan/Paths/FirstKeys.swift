@@ -36,7 +36,9 @@ struct FirstKeys {
 
   /// The plans that replace this one. If the count is a parameter, the plan itself stays for large values.
   func plans(for plan: Search.Plan) -> [Search.Plan] {
+    // An index in a language's order does not find the rows that equal a value.
     guard let first = plan.paths.first?.order?.first, plan.paths[0].hasWholeOrder,
+      order.allSatisfy({ $0.language == nil && $0.type.sqliteOrderCollation == $0.type.sqliteCollation }),
       let column = table.table.estimates.column(first.expression), let condition
     else { return [plan] }
     let tiedRows = plan.paths[0].rows / table.table.estimates.distinctValues(column)
