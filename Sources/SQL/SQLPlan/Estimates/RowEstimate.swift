@@ -54,7 +54,7 @@ struct QueryEstimates {
   func estimate(relation id: Int, columns: [Int] = []) -> RowEstimate {
     var result = RowEstimate(rows: Self.unknownRows)
     switch shards.rangeTable[id].source {
-    case .table: result = table(id)?.estimate(shards.predicates[id] ?? []) ?? result
+    case .table: result = shards.filtered(id)?.estimate ?? result
     case .subquery(let query): result = estimate(query)
     case .commonTable(let common): result = commonTables[common] ?? result
     case .single: result.rows = 1

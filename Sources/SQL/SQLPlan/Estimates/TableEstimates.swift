@@ -64,47 +64,26 @@ final class TableEstimates {
     return isAnalyzed ? used.map(distinctValues).reduce(1, *) <= rows / 2 : used.count == 1
   }
 
-  /// The column that a condition gives one value, or one of a list, and the number of values.
-  func fixedColumn(_ condition: TypedExpression) -> (column: Int, values: Int)? {
-    var pairs: [(TypedExpression, [TypedExpression])] = []
-    switch condition {
-    case .call(let call) where call.signature.isNativeEquality:
-      pairs = zip(call.arguments, call.arguments.reversed()).map { ($0, [$1]) }
-    case .inList(let value, let items, false): pairs = [(value, items)]
-    default: break
-    }
-    for (value, others) in pairs {
-      if let column = column(value), others.allSatisfy({ $0.relations.isEmpty }) { return (column, others.count) }
-    }
-    return nil
-  }
-
-  /// The rows that meet the conditions, and the work to find them.
-  func estimate(_ conditions: [TypedExpression]) -> RowEstimate {
-    if hasUniqueKey(within: Set(conditions.compactMap(fixedColumn).filter { $0.values == 1 }.map(\.column))) {
-      return RowEstimate(rows: 1, work: Narrowing.Access.unique.cost)
-    }
-    let read = searched(conditions).map { share($0) * Narrowing.Access.indexed.cost }.reduce(1, min)
-    return RowEstimate(rows: max(1, rows * share(conditions)), work: rows * read)
-  }
-
-  /// The conditions for which an index has the rows.
-  func searched(_ conditions: [TypedExpression]) -> [TypedExpression] {
-    conditions.filter { condition in
-      fixedColumn(condition).map { fixed in indexes.contains { $0.parts[0].column - 1 == fixed.column } } == true
-    }
-  }
-
   /// The share of the rows that meet all conditions, taken as independent.
-  func share(_ conditions: [TypedExpression]) -> Double { conditions.map(share).reduce(1, *) }
+  func share(_ conjuncts: [TypedExpression], _ analysis: ConditionAnalysis) -> Double {
+    conjuncts.reduce(1) { $0 * share($1, analysis.conditions(of: $1), analysis) }
+  }
 
-  private func share(_ condition: TypedExpression) -> Double {
-    if let (column, values) = fixedColumn(condition) { return min(1, Double(values) / distinctValues(column)) }
+  /// The same for some of the conjuncts in which the analysis has found these conditions.
+  func share(
+    of conjuncts: [TypedExpression], at places: some Sequence<Int>, _ found: [KeyCondition], _ analysis: ConditionAnalysis
+  ) -> Double {
+    places.reduce(1) { all, place in all * share(conjuncts[place], found.filter { $0.source == place }, analysis) }
+  }
+
+  private func share(_ condition: TypedExpression, _ found: [KeyCondition], _ analysis: ConditionAnalysis) -> Double {
+    let listed = found.compactMap { key in key.listedColumn.map { Double(key.values.count) / distinctValues($0) } }
+    if let least = listed.min() { return min(1, least) }
     if condition.relations.isEmpty { return 1 }
     switch condition {
-    case .and(let items): return share(items)
-    case .or(let items): return 1 - items.map { 1 - share($0) }.reduce(1, *)
-    case .not(let value): return 1 - share(value)
+    case .and(let items): return share(items, analysis)
+    case .or(let items): return 1 - items.map { 1 - share([$0], analysis) }.reduce(1, *)
+    case .not(let value): return 1 - share([value], analysis)
     case .isNull(let value, let isNegated):
       let nulls = column(value).flatMap(measured).map { min(1, Double($0.nullCount) / rows) } ?? 0.005
       return isNegated ? 1 - nulls : nulls

@@ -4,25 +4,53 @@ import SQLTypes
 /// Plans the question to a global index in which pieces a relation's rows are.
 struct EntrySearch: Sendable {
   enum Method {
-    /// The template returns the split column of each matching entry. The pruning is that of the entry table's pieces.
-    case conditions(SQLTemplate, PartitionPruning)
-    case computed(ComputedSearch)
+    /// The template returns the split column of each matching entry.
+    case conditions(SQLTemplate)
+    /// Looks up so many parts of a `ComputedKey`. A partial index has the rows only if the premise is true.
+    case computed(partCount: Int, premise: PlanParameter?)
   }
 
   let source: EntrySource
+  /// For the table's columns, or for the parts of a `ComputedKey`.
+  let ranges: KeyRanges
   let method: Method
   /// See `EntryProbe.isUnique`.
-  let isUnique: Bool
+  var isUnique: Bool
+
+  /// Of the entry table's pieces, unless the key is computed.
+  var pruning: PartitionPruning { PartitionPruning(tree: source.entries, ranges: ranges) }
+
+  /// Whether each row that matches with these values has an entry.
+  private func findsAllRows(_ values: [StoredValue]) -> Bool {
+    if case .computed(_, let premise) = method, !ranges.holds(premise, values) { return false }
+    return ranges.alternatives.joined().allSatisfy { ranges.holds($0.premise, values) }
+  }
+
+  /// The keys to look up; nil if they are unknown or too many.
+  private func keys(partCount: Int, _ parameters: [StoredValue]) -> [[StoredValue]]? {
+    var keys: [[StoredValue]] = []
+    for known in ranges.known(parameters) {
+      var own: [[StoredValue]] = [[]]
+      for part in 0..<partCount {
+        guard let values = known.values[part], keys.count + own.count * values.count <= source.maximumEntries else {
+          return nil
+        }
+        own = own.flatMap { head in values.map { head + [$0] } }
+      }
+      keys += own
+    }
+    return keys
+  }
 
   /// For the relation's own conditions; nil if asking would not pay.
   func probe(_ values: [StoredValue], among tablets: [TabletTarget]) -> EntryProbe? {
-    guard pays(asking: 1, among: tablets) else { return nil }
+    guard pays(asking: 1, among: tablets), findsAllRows(values) else { return nil }
     let fragments: [Fragment]
     switch method {
-    case .conditions(let template, let pruning):
+    case .conditions(let template):
       fragments = pruning.leaves(parameters: values).map { template.fragment([source.entries.leaves[$0]], values) }
-    case .computed(let search):
-      guard let keys = search.keys(values, limit: source.maximumEntries) else { return nil }
+    case .computed(let partCount, _):
+      guard let keys = keys(partCount: partCount, values) else { return nil }
       fragments = source.fragments(finding: keys[...], isNumbered: false)
     }
     guard pays(asking: fragments.count, among: tablets) else { return nil }
@@ -35,8 +63,8 @@ struct EntrySearch: Sendable {
   func probe(_ keys: KeySet, of link: Narrowing.Link, _ values: [StoredValue], among tablets: [TabletTarget])
     -> EntryProbe?
   {
-    guard keys.count <= source.maximumEntries else { return nil }
-    guard case .conditions(let template, _) = method else {
+    guard keys.count <= source.maximumEntries, findsAllRows(values) else { return nil }
+    guard case .conditions(let template) = method else {
       let fragments = source.fragments(finding: keys.values.map { [$0] }[...], isNumbered: false)
       guard pays(asking: fragments.count, among: tablets) else { return nil }
       return EntryProbe(source: source, fragments: fragments, isUnique: false)

@@ -111,6 +111,8 @@ extension Rewriter {
       return tied.contains { PartitionKeys(of: $0, self)?.isTied(to: keys, by: conjuncts) == true }
     }
     for (place, query) in queries.enumerated() {
+      // Each partition computes the same list.
+      if place > 0, case .values = query.body, query.commonTables.isEmpty, !query.isVolatile(rangeTable) { continue }
       guard case .select(let select) = query.body, query.commonTables.isEmpty,
         !select.from.contains(where: \.hasRightOrFullJoin), let joins = select.joinConditions,
         query.ownRelations.allSatisfy({ if case .table = rangeTable[$0].source { true } else { false } })

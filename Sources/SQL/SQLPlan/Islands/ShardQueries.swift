@@ -27,6 +27,12 @@ struct ShardQueries {
     Rewriter(rangeTable: rangeTable, image: image, rules: rules ?? self.rules, paths: paths)
   }
 
+  /// nil unless the relation is a table.
+  func table(_ id: Int) -> IndexedTable? { paths.table(id, rangeTable) }
+
+  /// The same under its `predicates`.
+  func filtered(_ id: Int) -> FilteredTable? { paths.filtered(id, by: predicates[id] ?? [], rangeTable) }
+
   func placement(_ colocation: Colocation) -> Placement {
     Placement(
       relations: colocation.tables.compactMap(planned.firstIndex),
@@ -54,8 +60,8 @@ struct ShardQueries {
     // A shard's nodes know formulas if the cluster has reached this level.
     if image.featureLevel < FeatureLevel.numericFormulas { writer.fusesArithmetic = false }
     for id in tables {
-      guard let estimates = TableEstimates(id, rangeTable, image), estimates.isAnalyzed else { continue }
-      writer.likelihoods.merge(likelihoods(id, estimates)) { first, _ in first }
+      guard let filtered = filtered(id), case let estimates = filtered.estimates, estimates.isAnalyzed else { continue }
+      writer.likelihoods.merge(likelihoods(id, filtered)) { first, _ in first }
       if query.limit == nil, estimates.rows >= Self.largeRows {
         writer.sortedColumns[id] = scatteredColumns(estimates, used: used[id] ?? [])
       }
@@ -71,7 +77,7 @@ struct ShardQueries {
     query = Optimizer(rewriter: rewriter, facts: facts).run(isLocal ? .computeSQL : .shardSQL, on: query)
     var writer = SQLWriter(rangeTable: rewriter.rangeTable, place: place, tables: tables)
     writer.fusesArithmetic = rules.contains(.fuseArithmetic)
-    let unindexed = UnindexedLookups(rangeTable: rewriter.rangeTable, image: image, query: query, isLocal: isLocal)
+    let unindexed = UnindexedLookups(rangeTable: rewriter.rangeTable, paths: paths, query: query, isLocal: isLocal)
     var lookups: [Int: SQLWriter.Lookup] = [:]
     for (id, expressions) in unindexed.tables {
       let columns = (usedColumns[id] ?? []).sorted()
@@ -90,16 +96,16 @@ struct ShardQueries {
   }
 
   /// SQLite has no statistics, and takes each index for equally good. These tell it which is better.
-  private func likelihoods(_ id: Int, _ estimates: TableEstimates) -> [TypedExpression: Double] {
+  private func likelihoods(_ id: Int, _ filtered: FilteredTable) -> [TypedExpression: Double] {
+    guard !filtered.findsOneRow else { return [:] }
+    let estimates = filtered.estimates
     let unique = Set(estimates.indexes.filter(\.isAlwaysUnique).flatMap(\.parts).map { $0.column - 1 })
-    let leading = Set(estimates.indexes.map { $0.parts[0].column - 1 }).subtracting(unique)
     var likelihoods: [TypedExpression: Double] = [:]
-    for condition in predicates[id] ?? [] {
-      guard case .call = condition, let (column, _) = estimates.fixedColumn(condition), leading.contains(column) else {
-        continue
-      }
+    for condition in filtered.conditions where !condition.isImplied {
+      guard let column = condition.fixedColumn, !unique.contains(column), table(id)?.isSearched(by: condition.key) == true
+      else { continue }
       let share = 1 / estimates.distinctValues(column)
-      likelihoods[condition] = share * Self.greatestLikelihood / (share + Self.greatestLikelihood)
+      likelihoods[condition.sql] = share * Self.greatestLikelihood / (share + Self.greatestLikelihood)
     }
     return likelihoods
   }

@@ -510,9 +510,9 @@ extension Narrowing.Link {
         if let leaf = tree.root.children[child].node.leaf { lists[tree.leaves[leaf].tabletID] = part.json }
       }
     } else if let (tree, column) = partitioning, keys.count <= FetchSchedule.fewRows {
-      let condition = PartitionPruning.Condition(column: column, test: .among(keys.values.map { .constant($0) }))
+      let condition = KeyRanges.Condition(column: column, test: .among(keys.values.map { .constant($0) }))
       let json = keys.json
-      for leaf in PartitionPruning(tree: tree, alternatives: [[condition]]).leaves(parameters: []) {
+      for leaf in PartitionPruning(tree: tree, ranges: KeyRanges(alternatives: [[condition]])).leaves(parameters: []) {
         lists[tree.leaves[leaf].tabletID] = json
       }
     } else {

@@ -35,11 +35,6 @@ struct NarrowingPlanner {
 
   private func estimates(_ id: Int) -> TableEstimates? { TableEstimates(id, rangeTable, shards.image) }
 
-  /// The columns that the table's own conditions give one value, or one of a list.
-  private func fixedColumns(_ id: Int, _ estimates: TableEstimates) -> Set<Int> {
-    Set((shards.predicates[id] ?? []).compactMap { estimates.fixedColumn($0)?.column })
-  }
-
   /// What the input's own conditions do.
   private func own(_ input: Input) -> Narrowing {
     let tables = input.tables.compactMap(own)
@@ -56,37 +51,29 @@ struct NarrowingPlanner {
   }
 
   private func own(_ id: Int) -> Narrowing? {
-    guard let estimates = estimates(id) else { return nil }
-    let (conditions, fixed) = (shards.predicates[id] ?? [], fixedColumns(id, estimates))
-    let isScanned = estimates.searched(conditions).isEmpty
-    let access: Narrowing.Access = estimates.hasUniqueKey(within: fixed) ? .unique : isScanned ? .scanned : .indexed
-    var narrowing = Narrowing(filter: conditions.isEmpty ? nil : access)
-    guard estimates.isAnalyzed else { return narrowing }
-    let own = estimates.estimate(conditions)
-    narrowing.estimate = Narrowing.Estimate(tableRows: estimates.rows, rows: own.rows, cost: own.work)
+    guard let table = shards.filtered(id) else { return nil }
+    var narrowing = Narrowing(filter: table.conjuncts.isEmpty ? nil : table.access)
+    guard table.estimates.isAnalyzed, case let own = table.estimate else { return narrowing }
+    narrowing.estimate = Narrowing.Estimate(tableRows: table.estimates.rows, rows: own.rows, cost: own.work)
     return narrowing
   }
 
-  private func access(_ index: Int, of id: Int, _ estimates: TableEstimates) -> Narrowing.Access {
-    if rangeTable[id].columns[index].name == RangeTable.rowColumn { return .unique }
-    let fixed = fixedColumns(id, estimates)
-    func serves(_ definition: IndexDefinition, _ known: Set<Int>) -> Bool {
-      definition.parts.prefix { known.contains($0.column - 1) }.contains { $0.column - 1 == index }
+  private func access(_ index: Int, of id: Int, _ filtered: FilteredTable) -> Narrowing.Access {
+    let column = rangeTable[id].columns[index]
+    guard column.name != RangeTable.rowColumn, let table = shards.table(id) else { return .unique }
+    let (key, fixed) = (TypedExpression.column(relation: id, index: index, column.type), filtered.listedColumns)
+    let indexes = table.indexes(searchedBy: key, beside: fixed)
+    guard !indexes.isEmpty else {
+      let linked = fixed.union(links.filter { $0.column.relation == id }.map(\.column.index))
+      return table.indexes(searchedBy: key, beside: linked).isEmpty ? .scanned : .following
     }
-    if estimates.hasUniqueKey(within: fixed.union([index])),
-      estimates.indexes.contains(where: { serves($0, fixed.union([index])) })
-    {
-      return .unique
-    }
-    if let key = estimates.rowKey, serves(key, fixed.union([index])) { return .clustered }
-    if estimates.indexes.contains(where: { serves($0, fixed.union([index])) }) { return .indexed }
-    let linked = fixed.union(links.filter { $0.column.relation == id }.map(\.column.index))
-    return estimates.indexes.contains { serves($0, linked) } ? .following : .scanned
+    if table.estimates.hasUniqueKey(within: fixed.union([index])) { return .unique }
+    return indexes.contains { $0.name == .rowKey } ? .clustered : .indexed
   }
 
   private func plan(_ link: JoinLinks.Link) throws(SQLError) -> Narrowing.Link? {
     let (id, index, inputs) = (link.column.relation, link.column.index, inputs + virtuals)
-    guard case .table(let table) = rangeTable[id].source, let estimates = estimates(id),
+    guard case .table(let table) = rangeTable[id].source, let filtered = shards.filtered(id),
       let source = inputs.firstIndex(where: { $0.relation == link.source.relation }),
       let sourceColumn = inputs[source].columns.firstIndex(of: link.source.index)
     else { return nil }
@@ -94,20 +81,13 @@ struct NarrowingPlanner {
     let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
     var planned = Narrowing.Link(
       source: source, sourceColumn: sourceColumn, sql: writer.key(try writer.column(id, index), column.type).plain,
-      name: column.name, type: column.type, access: access(index, of: id, estimates),
-      distinctValues: estimates.distinctValues(index))
-    guard shards.image.isDivided(table) else { return planned }
+      name: column.name, type: column.type, access: access(index, of: id, filtered),
+      distinctValues: filtered.estimates.distinctValues(index))
     let sourceType = rangeTable[link.source.relation].columns[link.source.index].type
+    guard shards.image.isDivided(table), KeyRangeBuilder.isStored(sourceType, like: column.type) else { return planned }
     let tree = PartitionTree(table.id, image: shards.image)
-    let value = TypedExpression.parameter(1, sourceType)
-    let condition = TypedExpression.inList(.column(relation: id, index: index, column.type), [value], isNegated: false)
-    if PruningBuilder(relation: id, tree: tree).alternatives([condition]) != nil {
-      planned.partitioning = (tree, index)
-    }
-    if PruningBuilder(relation: id, columns: [index]).alternatives([condition]) != nil {
-      let entries = EntryPlanner(id, where: shards.predicates[id] ?? [], rangeTable, shards.image, shards.rules)
-      planned.searches = entries?.searches(joined: index) ?? []
-    }
+    if tree.prunedColumns.all.contains(index) { planned.partitioning = (tree, index) }
+    planned.searches = EntryPlanner(filtered, shards.image, shards.paths, shards.rules)?.searches(joined: index) ?? []
     return planned
   }
 

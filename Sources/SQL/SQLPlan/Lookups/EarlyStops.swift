@@ -62,8 +62,7 @@ struct EarlyStops {
         if case .select(let select) = $0.body { isIndexed(select.targets[index]) } else { false }
       }
     }
-    return TableEstimates(id, rewriter.rangeTable, rewriter.image)?.indexes.contains { $0.parts[0].column - 1 == index }
-      == true
+    return rewriter.pathPlanner.table(id, rewriter.rangeTable)?.isSearched(by: value) == true
   }
 
   /// The query, and those whose rows it passes on one by one.

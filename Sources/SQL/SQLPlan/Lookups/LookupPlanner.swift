@@ -269,8 +269,7 @@ struct LookupPlanner {
     let filters = PredicateCollector(rangeTable: rewriter.rangeTable, query: root, rules: []).filters
     return JoinLinks(rangeTable: rewriter.rangeTable, query: root, filters: filters).links.contains { link in
       guard link.column.relation == id else { return false }
-      guard let source = TableEstimates(link.source.relation, rewriter.rangeTable, shards.image) else { return true }
-      let keys = source.estimate(shards.predicates[link.source.relation] ?? []).rows
+      guard let keys = shards.with(rewriter.rangeTable).filtered(link.source.relation)?.estimate.rows else { return true }
       return keys * table.rows / table.distinctValues(link.column.index) <= NestedLoops.fewRows
     }
   }
@@ -352,7 +351,7 @@ struct LookupPlanner {
     return TableLookup(
       name: name, relation: shards.planned.firstIndex(of: id) ?? 0,
       access: RelationAccess(
-        table: table, image: shards.image, relation: id, conditions: search.nullTest == nil ? conditions : []),
+        table, shards.paths.filtered(id, by: search.nullTest == nil ? conditions : [], shards.rangeTable), shards.image),
       templates: templates, firstRows: search.first?.counts ?? [], page: page,
       forNull: search.tested == nil ? nil : try template([], []), isSkipped: search.isSkipped)
   }

@@ -68,9 +68,9 @@ struct NestedLoops {
   private var inner: [TypedExpression] = []
   /// The conditions of left joins, by their right sides.
   private var left: [Int: [TypedExpression]] = [:]
-  /// The paths of each table under its `ties`, followed by its own conditions; and the best by the latter alone.
+  /// The paths of each table under its `ties`, followed by its own conditions; and the table under the latter alone.
   private var tables: [Int: TablePaths] = [:]
-  private var ownSearches: [Int: AccessPath] = [:]
+  private var filtered: [Int: FilteredTable] = [:]
   private var ties: [Int: [Tie]] = [:]
 
   init?(_ query: Query, demand: Demand, _ rewriter: Rewriter, predicates: [Int: [TypedExpression]]) {
@@ -85,8 +85,8 @@ struct NestedLoops {
       guard case .table = rewriter.rangeTable[id].source else { continue }
       let found = conjuncts(on: id).flatMap { ties(of: $0, id) }
       ties[id] = found
-      tables[id] = rewriter.pathPlanner.paths(of: id, where: found.map(\.condition) + own(id), rewriter.rangeTable)
-      ownSearches[id] = rewriter.paths(of: id, where: own(id))?.ownSearch
+      filtered[id] = rewriter.pathPlanner.filtered(id, by: own(id), rewriter.rangeTable)
+      tables[id] = filtered[id].flatMap { rewriter.pathPlanner.paths(of: $0, after: found.map(\.condition), rewriter.rangeTable) }
     }
     let first: FirstRows? =
       if case .result(let isExistence, _) = demand {
@@ -161,11 +161,11 @@ struct NestedLoops {
   mutating func limitPartners(except prefixTable: Int?) {
     guard query.limit != nil else { return }
     for (place, id) in order.enumerated().dropFirst() {
-      guard let table = tables[id]?.table, !searches.contains(where: { $0.relation == id && $0.first != nil }),
+      guard let table = filtered[id], !searches.contains(where: { $0.relation == id && $0.first != nil }),
         left[id] == nil || !inner.contains(where: { named(by: $0).contains(id) }),
         let first = firstRows(of: id, before: order[(place + 1)...], isExistence: false),
         var found = search(id, without: Set(order[place...]), first: first),
-        (found.rows ?? 0) * table.estimates.share(own(id)) > Self.fewRows
+        (found.rows ?? 0) * table.share > Self.fewRows
       else { continue }
       if id == prefixTable, found.conjuncts.allSatisfy(\.isJoinOfColumns) { continue }
       found.first?.orders[0] += rewriter.rangeTable[id].scanOrder
@@ -176,10 +176,10 @@ struct NestedLoops {
   /// The tables in which one row has many partners, and which no LIMIT shortens.
   var multiplyingTables: [Int] {
     searches.filter { search in
-      guard search.first == nil, search.relation != order[0], let table = tables[search.relation]?.table else {
+      guard search.first == nil, search.relation != order[0], let table = filtered[search.relation] else {
         return false
       }
-      return (search.rows ?? 0) * table.estimates.share(own(search.relation)) > Self.fewRows
+      return (search.rows ?? 0) * table.share > Self.fewRows
     }.map(\.relation)
   }
 
@@ -272,14 +272,14 @@ struct NestedLoops {
 
   /// Whether values of other relations could not make it much cheaper.
   private func isStart(_ id: Int) -> Bool {
-    guard let table = tables[id]?.table else { return true }
-    return ownSearches[id].map { $0.isUnique || table.estimates.isAnalyzed && $0.rows <= Self.fewRows } == true
+    guard let table = filtered[id] else { return true }
+    return table.access == .unique || table.estimates.isAnalyzed && table.searchedRows ?? .infinity <= Self.fewRows
   }
 
   /// The least is the best table to begin with.
   private func rank(_ id: Int) -> (Int, Double) {
-    guard let table = tables[id]?.table else { return (0, 0) }
-    if let search = ownSearches[id] { return (0, search.rows) }
+    guard let table = filtered[id] else { return (0, 0) }
+    if let rows = table.searchedRows { return (0, rows) }
     if id == pagedTable { return (1, 0) }
     let readsAll = query.limit == nil && !stopsEarly && pagedTable == nil
     if readsAll, table.estimates.isAnalyzed, table.estimates.rows <= Self.fewRows { return (0, table.estimates.rows) }
@@ -287,7 +287,7 @@ struct NestedLoops {
       query.orderBy.first?.expression ?? select.groupBy.first
       ?? (Paging.resultOrder(query, select).isEmpty ? select.rowOrder.first?.expression : nil)
     if query.limit != nil || stopsEarly, sorted?.relations == [id] { return (1, 0) }
-    return (search(id, without: [], first: nil) == nil ? 2 : 3, table.estimates.estimate(own(id)).rows)
+    return (search(id, without: [], first: nil) == nil ? 2 : 3, table.estimate.rows)
   }
 
   private func search(_ id: Int, without unknown: Set<Int>, first: FirstRows?) -> Search? {

@@ -42,7 +42,7 @@ struct SkippedTables {
     return table.isAnalyzed && table.rows > Double(FetchSchedule.fewRows)
   }
 
-  private func isScanned(_ id: Int) -> Bool { isLarge(id) && search(id) == nil && !isReduced(id) }
+  private func isScanned(_ id: Int) -> Bool { isLarge(id) && searchedRows(id) == nil && !isReduced(id) }
 
   private func behindConditions(in root: Query) -> [Int] {
     var (walker, skipped) = (QueryWalker(rangeTable: rewriter.rangeTable), [Int]())
@@ -84,9 +84,9 @@ struct SkippedTables {
     return call.signature.name == "=" && call.arguments.first == call.arguments.last
   }
 
-  private func isSearched(_ id: Int) -> Bool { search(id)?.rows ?? .infinity <= NestedLoops.fewRows }
+  private func isSearched(_ id: Int) -> Bool { searchedRows(id) ?? .infinity <= NestedLoops.fewRows }
 
-  private func search(_ id: Int) -> AccessPath? {
-    predicates[id].flatMap { rewriter.paths(of: id, where: $0)?.ownSearch }
+  private func searchedRows(_ id: Int) -> Double? {
+    predicates[id].flatMap { rewriter.pathPlanner.filtered(id, by: $0, rewriter.rangeTable)?.searchedRows }
   }
 }

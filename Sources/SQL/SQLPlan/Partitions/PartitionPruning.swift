@@ -3,138 +3,27 @@ import SQLTypes
 
 /// The partitions that a condition leaves, given parameter values.
 package struct PartitionPruning: Sendable {
-  /// What a conjunct says about one column. Values have the column's type.
-  package struct Condition: Sendable, Hashable {
-    package enum Comparison: Sendable, Hashable { case less, lessOrEqual, greater, greaterOrEqual }
-    package enum Test: Sendable, Hashable {
-      /// Equal to one of these.
-      case among([PlanParameter])
-      /// Equal to an element of this array.
-      case element(PlanParameter, ElementForm)
-      case compare(Comparison, PlanParameter)
-      case isNull
-    }
-    /// Index of the column from 0.
-    package var column: Int
-    package var test: Test
-    package init(column: Int, test: Test) {
-      self.column = column
-      self.test = test
-    }
-  }
+  private typealias Known = KeyRanges.Known
 
-  /// How the texts of an array's elements become stored values.
-  package enum ElementForm: Sendable {
-    case integer, text, uuid, bytes
-    /// A plain UUID for a key of `SQLType.mysqlUUID`.
-    case convertedUUID
-
-    /// The elements of a longer array probably lead to every partition.
-    private static let maximumBytes = 16 << 10
-
-    init?(_ type: SQLType) {
-      switch type.oid {
-      case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.xid8.oid: self = .integer
-      case SQLType.text.oid, SQLType.varchar.oid: self = .text
-      case SQLType.uuid.oid: self = .uuid
-      case SQLType.mysqlUUID.oid: self = .bytes
-      default: return nil
-      }
-    }
-
-    /// The elements other than NULL; nil if they are unknown.
-    func elements(of array: StoredValue?) -> [StoredValue]? {
-      guard let text = array?.textValue, text.utf8.count <= Self.maximumBytes,
-        let texts = try? ArrayText.parse(text).texts.compactMap(\.self)
-      else { return nil }
-      let values = texts.compactMap { text -> StoredValue? in
-        switch self {
-        case .integer: Int64(text).map(StoredValue.integer)
-        case .text: .text(text)
-        case .uuid: (try? ByteaText.parseUUID(text)).map(StoredValue.blob)
-        case .convertedUUID: try? TypeInput.parse(text, as: .mysqlUUID, context: .standard)
-        case .bytes: try? TypeInput.parse(text, as: .bytea, context: .standard)
-        }
-      }
-      return values.count == texts.count ? values : nil
-    }
-  }
-
-  package var tree: PartitionTree
-  /// A disjunction of conjunctions; each conjunct can only exclude partitions.
-  package var alternatives: [[Condition]]
-  package init(tree: PartitionTree, alternatives: [[Condition]]) {
-    self.tree = tree
-    self.alternatives = alternatives
-  }
+  let tree: PartitionTree
+  let ranges: KeyRanges
 
   /// Indexes of the leaves that may hold matching rows, ascending. `parameters` are the values of $1, $2 …
   package func leaves(parameters: [StoredValue]) -> [Int] {
     if let leaf = leaf(byKey: parameters) { return [leaf] }
     var all: Set<Int> = []
-    for alternative in alternatives {
-      guard let known = Known(alternative, parameters) else { continue }
-      collect(tree.root, known, into: &all)
-    }
+    for known in ranges.known(parameters) { collect(tree.root, known, into: &all) }
     return all.sorted()
   }
 
   /// The leaf for the most frequent condition, `key = value` over one level of partitions; nil for others.
   private func leaf(byKey parameters: [StoredValue]) -> Int? {
-    guard alternatives.count == 1, alternatives[0].count == 1, tree.root.keyColumns == [alternatives[0][0].column],
-      case .among(let values) = alternatives[0][0].test, values.count == 1,
-      let value = Known.value(values[0], parameters), !value.isNull
+    guard ranges.alternatives.count == 1, ranges.alternatives[0].count == 1,
+      case let condition = ranges.alternatives[0][0], condition.premise == nil,
+      tree.root.keyColumns == [condition.column], case .equal(let given) = condition.test,
+      let value = ranges.value(given, parameters), !value.isNull
     else { return nil }
     return tree.root.child(forKey: [value]).flatMap { tree.root.children[$0].node.leaf }
-  }
-
-  /// What a conjunction says about a row's columns.
-  private struct Known {
-    /// The possible values of columns; null stands for IS NULL.
-    var values: [Int: [StoredValue]] = [:]
-    var bounds: [Int: [(Condition.Comparison, StoredValue)]] = [:]
-
-    /// nil if no row can satisfy it: a comparison with null.
-    init?(_ conditions: [Condition], _ parameters: [StoredValue]) {
-      for condition in conditions {
-        switch condition.test {
-        case .isNull: values[condition.column] = [.null]
-        case .among(let candidates):
-          let known = candidates.map { Known.value($0, parameters) }
-          // A value computed only at the storage node prunes nothing.
-          guard !known.contains(nil) else { continue }
-          let present = known.compactMap { $0 }.filter { !$0.isNull }
-          if present.isEmpty { return nil }
-          values[condition.column] = Known.both(values[condition.column], present)
-        case .element(let array, let form):
-          guard let present = form.elements(of: Known.value(array, parameters)) else { continue }
-          if present.isEmpty { return nil }
-          values[condition.column] = Known.both(values[condition.column], present)
-        case .compare(let comparison, let parameter):
-          guard let value = Known.value(parameter, parameters) else { continue }
-          if value.isNull { return nil }
-          bounds[condition.column, default: []].append((comparison, value))
-        }
-      }
-    }
-
-    /// Values in both lists. Equal values of types other than integers may differ in form: for these, the shorter list
-    /// is used.
-    private static func both(_ earlier: [StoredValue]?, _ present: [StoredValue]) -> [StoredValue] {
-      guard let earlier else { return present }
-      let isExact = (earlier + present).allSatisfy { $0.integerValue != nil }
-      return isExact ? present.filter { earlier.contains($0) } : earlier.count < present.count ? earlier : present
-    }
-
-    static func value(_ parameter: PlanParameter, _ parameters: [StoredValue]) -> StoredValue? {
-      switch parameter {
-      case .constant(let value): value
-      case .parameter(let number): number >= 1 && number <= parameters.count ? parameters[number - 1] : nil
-      case .mysqlCall("_uuid", let plain): value(plain[0], parameters)?.convertingUUID(to: .mysqlUUID)
-      case .mysqlCall("rtrim", let padded): value(padded[0], parameters).map { KeyOrder.normalized($0, .bpchar) }
-      case .mysqlCall, .expression, .nextValue: nil
-      }
-    }
   }
 
   private func collect(_ node: PartitionTree.Node, _ known: Known, into all: inout Set<Int>) {
@@ -210,5 +99,37 @@ package struct PartitionPruning: Sendable {
         }
       }
     }
+  }
+}
+
+extension PartitionTree {
+  /// The columns by which it can be pruned, and those of them for which bounds prune too.
+  var prunedColumns: (all: Set<Int>, ordered: Set<Int>) {
+    var (columns, ordered, unreliable) = (Set<Int>(), Set<Int>(), Set<Int>())
+    func collect(_ node: Node) {
+      columns.formUnion(node.keyColumns)
+      if node.strategy != .hash { ordered.formUnion(node.keyColumns) }
+      unreliable.formUnion(zip(node.keyColumns, node.keyTypes).filter { !node.canPrune(by: $0.1) }.map(\.0))
+      for child in node.children where child.node.leaf == nil { collect(child.node) }
+    }
+    collect(root)
+    return (columns.subtracting(unreliable), ordered.subtracting(unreliable))
+  }
+}
+
+extension RelationAccess {
+  /// The tablets of a table, pruned by its conditions.
+  init(_ table: TableDefinition, _ filtered: FilteredTable?, _ image: Image) {
+    let tree = PartitionTree(table.id, image: image)
+    self.init(tableID: table.id, name: table.name, tablets: tree.leaves, tabletNames: tree.leafNames)
+    guard let filtered else { return }
+    (rangeID, keyName, estimate) = (filtered.analysis.relation, filtered.estimates.rowKey?.name, filtered.estimate)
+    guard image.isDivided(table), case let columns = tree.prunedColumns else { return }
+    let builder = KeyRangeBuilder(filtered) { $0.on($0.kind.isPoint ? columns.all : columns.ordered) }
+    if !builder.used.isEmpty { pruning = PartitionPruning(tree: tree, ranges: builder.ranges) }
+  }
+
+  init(_ table: TableDefinition, _ id: Int, where conjuncts: [TypedExpression], _ rangeTable: RangeTable, _ planner: Planner) {
+    self.init(table, PathPlanner(planner).filtered(id, by: conjuncts, rangeTable), planner.image)
   }
 }

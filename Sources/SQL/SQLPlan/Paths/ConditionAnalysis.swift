@@ -12,6 +12,8 @@ struct ConditionAnalysis {
 
   let relation: Int
   let rangeTable: RangeTable
+  /// False for pruning, which can also use comparisons by which SQLite searches no index, such as those of arrays.
+  var needsIndex = true
 
   func conditions(of conjuncts: [TypedExpression]) -> [KeyCondition] {
     conjuncts.enumerated().flatMap { place, conjunct -> [KeyCondition] in
@@ -44,11 +46,10 @@ struct ConditionAnalysis {
       }
       return own(key, .list, items, condition)
     case .distinct(let left, let right, isNegated: true, let equality) where equality.isNativeEquality:
-      // The value may be NULL, so nothing is concluded from it.
       return [(left, right), (right, left)].filter { isValue($1) && isComparable($0, $1) }.flatMap {
-        own($0.0, .null, [], condition)
+        own($0.0, .null, [$0.1], condition)
       }
-    case .isNull(let key, let isNegated) where key.type.composite == nil && key.type.sqliteKeyFunction == nil:
+    case .isNull(let key, let isNegated) where key.type.composite == nil && (key.type.sqliteKeyFunction == nil || !needsIndex):
       return own(key, isNegated ? .notNull : .null, [], condition)
     case .column(_, _, .bool): return truth(of: condition, is: true)
     case .not(let value), .booleanTest(let value, .isFalse): return truth(of: value, is: false)
@@ -128,7 +129,6 @@ struct ConditionAnalysis {
     }
     guard isValue(value) else { return [] }
     if value.type.oid == SQLType.timestamptz.oid, key.type.oid != value.type.oid { return localTime(key, name, value) }
-    let hasKeyFunction = key.type.sqliteKeyFunction != nil && key.type.oid == value.type.oid
     let kind: KeyCondition.Kind =
       name == "=" ? .equal : name.hasPrefix(">") ? .lower(isStrict: name == ">") : .upper(isStrict: name == "<")
     if name != "=", let language = call.signature.language, key.unwrapped.type.sqliteCollation == nil {
@@ -138,10 +138,14 @@ struct ConditionAnalysis {
           key: key.unwrapped, collation: collation, language: language, kind: kind, values: [value], sql: .call(call))
       ]
     }
-    guard call.signature.isNativeComparison || hasKeyFunction, isComparable(key, value),
+    let isSameType = key.type.oid == value.type.oid
+    let isSearchable = call.signature.isNativeComparison || isSameType && key.type.sqliteKeyFunction != nil
+    guard isSearchable || !needsIndex && isSameType && !call.isRoutine, isComparable(key, value),
       name == "=" || !call.signature.hasLanguage
     else { return [] }
-    return own(key, kind, [value], .call(call)) + converted(key, name, [value])
+    var found = own(key, kind, [value], .call(call))
+    for place in found.indices { found[place].isSearchable = isSearchable }
+    return isSearchable ? found + converted(key, name, [value]) : found
   }
 
   /// What a comparison of a converted column implies for the column itself: `id = 7.0`, and MySQL's `name = BINARY 'a'`.
@@ -195,10 +199,8 @@ struct ConditionAnalysis {
     let (key, value) = (call.arguments[side], call.arguments[1 - side])
     guard isKey(key), isConstant(value) else { return [] }
     if call.signature.argumentTypes == [.inet, .inet], ["<<", "<<=", ">>", ">>="].contains(call.signature.name) {
-      let range = "($1 >= pg_bound_network($2, 0) AND $1 <= pg_bound_network($2, 1))"
-      return own(key, .narrow, [], .inline(range, [key, value])).map {
-        $0.implied(if: [.isNull(value, isNegated: true)])
-      }
+      let test = TypedExpression.isNull(value, isNegated: true)
+      return narrow(key, from: "pg_bound_network($2, 0)", to: "pg_bound_network($2, 1)", value, if: test)
     }
     let prefix: String
     switch call.signature.implementation {
@@ -211,9 +213,17 @@ struct ConditionAnalysis {
     guard [SQLType.text.oid, SQLType.varchar.oid].contains(key.unwrapped.type.oid), !key.type.isFolded,
       !key.unwrapped.type.isFolded
     else { return [] }
-    let range = TypedExpression.inline("($1 >= \(prefix) AND $1 < pg_bound_behind(\(prefix)))", [key, value])
     let test = TypedExpression.inline("(\(prefix) <> '')", [value, value])
-    return own(key, .narrow, [], range).map { $0.implied(if: [test]) }
+    return narrow(key, from: prefix, to: "pg_bound_behind(\(prefix))", value, if: test)
+  }
+
+  /// The bounds are SQL in which $2 is the value. The upper one is outside the range.
+  private func narrow(
+    _ key: TypedExpression, from lower: String, to upper: String, _ value: TypedExpression, if test: TypedExpression
+  ) -> [KeyCondition] {
+    let bounds = [lower, upper].map { TypedExpression.inline($0, [value, value], key.unwrapped.type) }
+    let range = TypedExpression.inline("($1 >= \(lower) AND $1 < \(upper))", [key, value])
+    return own(key, .narrow, bounds, range).map { $0.implied(if: [test]) }
   }
 
   // MARK: OR
@@ -265,7 +275,12 @@ struct ConditionAnalysis {
       operators.allSatisfy(\.isNativeEquality),
       !QueryWalker.outerRelations(of: subquery.query, rangeTable).contains(relation)
     else { return [] }
-    return keys.flatMap { own($0, .list, [], .subquery(subquery)) }
+    let rows = if case .values(let rows) = subquery.query.body { rows } else { [[TypedExpression]]() }
+    return keys.enumerated().flatMap { place, key in
+      let values = rows.map { $0[place] }
+      let areKnown = values.allSatisfy { isConstant($0) && isComparable(key, $0) }
+      return own(key, .list, areKnown ? values : [], .subquery(subquery))
+    }
   }
 }
 

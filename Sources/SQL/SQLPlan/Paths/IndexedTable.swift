@@ -48,7 +48,8 @@ final class IndexedTable {
   let knowsSize: Bool
   let hints: IndexHints?
 
-  init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner) {
+  /// - Parameter withValues: also the indexes on an `IndexValue` that the statement reads. Such a table is not for paths.
+  init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner, withValues: Bool = false) {
     let image = planner.image
     let (all, leaves) = (image.indexes(of: table.id), image.leaves(of: table.id))
     (relation, estimates) = (id, TableEstimates(table, id, image))
@@ -62,9 +63,10 @@ final class IndexedTable {
     lazy var stored = TableExpressions(table, planner)
     // An expression that an older version has stored may mean something else than the same text does today.
     func typed(_ expression: IndexExpression, isKey: Bool) -> TypedExpression? {
-      guard !expression.isComputed,
-        let found = try? isKey ? stored.key(expression.expression) : stored.analyze(expression.expression)
-      else { return nil }
+      if expression.isComputed { return withValues ? rangeTable.knownIndexValue(expression.valueNumber, of: id) : nil }
+      guard let found = try? isKey ? stored.key(expression.expression) : stored.analyze(expression.expression) else {
+        return nil
+      }
       let value = found.substituting(stored.relation, row)
       let text = SQLWriter(definitionOver: rangeTable, id).definitionText(value, of: id, isKey: isKey)
       return text?.plain == expression.storageExpression ? value : nil
@@ -126,6 +128,20 @@ final class IndexedTable {
   func isIndexed(_ value: TypedExpression) -> Bool {
     indexes.contains { $0.conjuncts.isEmpty && $0.keys.contains { $0.value.tests(toEqual: value)?.isEmpty == true } }
   }
+
+  /// The indexes with all rows that find them by this key, if these columns have given values too.
+  func indexes(searchedBy key: TypedExpression, beside known: Set<Int> = []) -> [Index] {
+    indexes.filter { index in
+      guard index.conjuncts.isEmpty else { return false }
+      let given = index.keys.prefix { !known.isEmpty && estimates.column($0.value).map(known.contains) == true }
+      return index.keys.prefix(given.count + 1).contains {
+        $0.collation == key.type.sqliteCollation && $0.value.tests(toEqual: key)?.isEmpty == true
+      }
+    }
+  }
+
+  /// Whether an index with all rows begins with this key.
+  func isSearched(by key: TypedExpression) -> Bool { !indexes(searchedBy: key).isEmpty }
 
   /// Whether the condition bounds a key of an index by values that are the same for all rows, even if they are volatile.
   func isSearchable(by condition: TypedExpression, _ rangeTable: RangeTable) -> Bool {

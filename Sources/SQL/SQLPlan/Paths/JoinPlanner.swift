@@ -66,46 +66,53 @@ final class JoinPlanner {
 
   func search() -> Search? {
     guard !starts.isEmpty || isForced else { return nil }
-    var plans = starts.compactMap(plan).sorted { expectedCost($0) < expectedCost($1) }
+    let plans = starts.compactMap(plan).map { ($0, expectedCost($0)) }.sorted { $0.1 < $1.1 }.map(\.0)
     guard !isForced else {
       let all = plans + scans
       return all.isEmpty ? nil : Search(join: join, plans: [all[(planner.forcedPath - 1) % all.count]])
     }
     // SQLite may join the best start to a table without an index, by one that it builds.
     guard plans.count == starts.count else { return nil }
-    let certain = plans.filter(\.tests.isEmpty)
-    let isUnclear = tables.contains(where: \.hasUnknownComparison)
-    if let best = certain.first, best.paths[0].isUnique, tables.count == 1 || best.cost < Self.cheapCost {
+    if let best = plans.first(where: \.tests.isEmpty), best.paths[0].isUnique, tables.count == 1 || best.cost < Self.cheapCost {
       return Search(join: join, plans: [best])
     }
+    let isUnclear = tables.contains(where: \.hasUnknownComparison)
     guard mayProbe else { return isUnclear ? nil : withoutProbes(plans) }
-    plans = plans.indices.filter { $0 < Self.maximumPlans || plans[$0].paths[0].order != nil }.map { plans[$0] }
-    let hasWideRanges = (certain.isEmpty ? plans : certain).allSatisfy { isWide($0.paths[0]) }
-    var last: Search.Plan?
-    if isUnclear {
-      last = Search.Plan(paths: [], probe: .fixed(cost: probeLimit), cost: 0)
-    } else if tables.count > 1 || plans.contains(where: { $0.paths[0].semiJoin != nil }) {
-      // These probes do the work of their plans, so a large query must not run them to their ends.
-      last = (certain + (hasWideRanges || certain.isEmpty ? scans : [])).min { $0.cost < $1.cost }
-      last?.probe = .fixed(cost: probeLimit)
-      if plans.count == 1, plans[0].tests.isEmpty, last?.cost == plans[0].cost { last = nil }
+    var search = Search(join: join, plans: withProbes(plans, isUnclear: isUnclear))
+    // OFFSET may change the plan, but must not change the order of ties.
+    if search.plans.count > 1, goal.wantedRows != nil, goal.takesSortKeys {
+      search.tieBreakers = search.plans.lazy.compactMap { $0.paths.first?.order }.first?.rest ?? []
     }
+    return search
+  }
+
+  /// The plans that compete on the shard.
+  ///
+  /// - Parameter isUnclear: SQLite may know a better path than any of these.
+  private func withProbes(_ all: [Search.Plan], isUnclear: Bool) -> [Search.Plan] {
+    var plans = all.indices.filter { $0 < Self.maximumPlans || all[$0].paths[0].order != nil }.map { all[$0] }
+    let certain = all.filter(\.tests.isEmpty)
+    let hasWideRanges = (certain.isEmpty ? plans : certain).allSatisfy { isWide($0.paths[0]) }
+    var last =
+      isUnclear ? Search.Plan(paths: [], cost: 0) : fallback(for: plans, among: certain + (hasWideRanges || certain.isEmpty ? scans : []))
+    last?.probe = .fixed(cost: probeLimit)
     if tables.count == 1, hasWideRanges,
       !certain.contains(where: { $0.paths[0].isScan && $0.paths[0].index == .rowKey })
     {
       plans += scans
     }
-    if plans.count > 1 || last != nil {
-      for place in plans.indices where !(tables.count == 1 && plans[place].paths[0].isUnique) {
-        plans[place].probe = probe(plans[place])
-      }
+    guard plans.count > 1 || last != nil else { return plans }
+    for place in plans.indices where !(tables.count == 1 && plans[place].paths[0].isUnique) {
+      plans[place].probe = probe(plans[place])
     }
-    var search = Search(join: join, plans: plans + [last].compactMap(\.self))
-    // OFFSET may change the plan, but must not change the order of ties.
-    if search.plans.count > 1, goal.wantedRows != nil, goal.takesSortKeys {
-      search.tieBreakers = plans.lazy.compactMap(\.paths[0].order).first?.rest ?? []
-    }
-    return search
+    return plans + [last].compactMap(\.self)
+  }
+
+  /// The plan that wins at `probeLimit`. The probes of joins do the work of their plans, so they must not run to their ends.
+  private func fallback(for plans: [Search.Plan], among candidates: @autoclosure () -> [Search.Plan]) -> Search.Plan? {
+    guard tables.count > 1 || plans.contains(where: { $0.paths[0].semiJoin != nil }) else { return nil }
+    let best = candidates().min { $0.cost < $1.cost }
+    return plans.count == 1 && plans[0].tests.isEmpty && best?.cost == plans[0].cost ? nil : best
   }
 
   /// The cheapest plan that begins with a scan of a whole table.
@@ -169,10 +176,8 @@ final class JoinPlanner {
     return plan.cost * min(1, wanted / max(1, found))
   }
 
-  /// The share of a path's rows that meet the other conditions on their table.
   private func keptShare(_ path: AccessPath) -> Double {
-    let rest = join.conjuncts.indices.filter { !path.sources.contains($0) }.map { join.conjuncts[$0] }
-    return path.table.estimates.share(rest.filter { $0.relations == [path.relation] })
+    tables.first { $0.table.relation == path.relation }?.keptShare(of: path) ?? 1
   }
 
   private func rowCost(_ path: AccessPath) -> Double {
@@ -250,7 +255,7 @@ final class JoinPlanner {
     }.map { plan.replaced[join.conjuncts[$0]] ?? join.conjuncts[$0] }
     // The subquery's table is the outermost loop.
     if let semiJoin = start.semiJoin, let source = innerPath(of: semiJoin) {
-      let share = source.table.estimates.share(semiJoin.conjuncts)
+      let share = planner.filtered(semiJoin.relation, by: semiJoin.conjuncts, writer.rangeTable)?.share ?? 1
       if source.isScan { return .scan(source.table, rowCost: 1 + share * Self.searchCost) }
       for (place, condition) in start.conditions.enumerated() where condition.semiJoin != nil {
         guard let pair = semiJoin.pairs.first(where: { $0.key.unwrapped == condition.key }) else { continue }

@@ -3,7 +3,9 @@ import SQLTypes
 /// What a condition says about one value of a table's rows, in a form by which SQLite searches an index on that value.
 struct KeyCondition {
   enum Kind: Equatable {
-    case equal, list, null, notNull
+    case equal, list, notNull
+    /// IS NULL, or IS NOT DISTINCT FROM a value.
+    case null
     case lower(isStrict: Bool)
     case upper(isStrict: Bool)
     /// Both bounds of a range that is likely narrow, such as the texts with a prefix.
@@ -20,11 +22,13 @@ struct KeyCondition {
   /// Set for a bound if that collation is a language's.
   var language: TextCollation?
   var kind: Kind
-  /// What the key is compared with; empty if that is unknown.
+  /// What the key is compared with; empty if that is unknown. A `narrow` range includes the first, and ends before the second.
   var values: [TypedExpression] = []
   var sql: TypedExpression
   /// Whether the query lacks `sql`, which only follows from its condition.
   var isImplied = false
+  /// See `ConditionAnalysis.needsIndex`.
+  var isSearchable = true
   /// It follows only if these conditions on the parameters are true.
   var tests: [TypedExpression] = []
   /// The other relations that `sql` names.
@@ -42,6 +46,14 @@ struct KeyCondition {
   /// The column, from 0, if the condition leaves it one value.
   var fixedColumn: Int? {
     guard kind == .equal, tests.isEmpty, case .column(_, let index, let type) = key, collation == type.sqliteCollation
+    else { return nil }
+    return index
+  }
+
+  /// The column, from 0, if the condition leaves it only values that the statement lists and that depend on no row.
+  var listedColumn: Int? {
+    guard kind == .equal || kind == .list, tests.isEmpty, !values.isEmpty, !(isImplied && isFlag),
+      case .column(_, let index, _) = key, values.allSatisfy(\.relations.isEmpty)
     else { return nil }
     return index
   }
@@ -94,9 +106,16 @@ extension TypedExpression {
       else { return nil }
       let all = zip(left.arguments, right.arguments).compactMap { $0.tests(toEqual: $1) }
       return all.count == left.arguments.count ? all.flatMap(\.self) : nil
+    case (.isNull(let left, let isNegated), .isNull(let right, let isAlsoNegated)):
+      return isNegated == isAlsoNegated ? left.tests(toEqual: right) : nil
     default: return unwrapped == given.unwrapped ? [] : nil
     }
   }
+}
+
+extension TypedExpression.Call {
+  /// Whether `TypedExpression.inline` has made it.
+  var isFromAnalysis: Bool { signature.name == "inline" && !isRoutine }
 }
 
 extension FunctionSignature {

@@ -7,9 +7,10 @@ package final class PathPlanner {
   package static let forcedPathSetting = "kunlog.access_path"
 
   let forcedPath: Int
-  private let planner: Planner
+  let planner: Planner
   let choosesPaths: Bool
   private var tables: [Int: (id: ObjectID, table: IndexedTable)] = [:]
+  private var filteredTables: [Int: (id: ObjectID, table: FilteredTable)] = [:]
 
   init(_ planner: Planner, rules: Set<Rule>) {
     (self.planner, choosesPaths) = (planner, rules.contains(.choosePaths))
@@ -33,6 +34,19 @@ package final class PathPlanner {
     return table
   }
 
+  /// nil unless the relation is a table. It keeps the last answer for each table, because most callers ask the same.
+  func filtered(_ id: Int, by conjuncts: [TypedExpression], _ rangeTable: RangeTable) -> FilteredTable? {
+    guard case .table(let definition) = rangeTable[id].source else { return nil }
+    let known = filteredTables[id].flatMap { $0.id == definition.id ? $0.table : nil }
+    if let known, known.conjuncts == conjuncts { return known }
+    let table = FilteredTable(
+      known?.estimates ?? TableEstimates(definition, id, image), where: conjuncts,
+      ConditionAnalysis(relation: id, rangeTable: rangeTable), self)
+    // Rules may change a subquery's entries of the range table.
+    if !conjuncts.contains(where: \.hasSubquery) { filteredTables[id] = (definition.id, table) }
+    return table
+  }
+
   /// nil unless the relation is a table.
   ///
   /// - Parameter used: the columns that the query reads; nil: whole rows.
@@ -42,12 +56,21 @@ package final class PathPlanner {
     table(id, rangeTable).map { TablePaths($0, where: conditions, reading: used, rangeTable) }
   }
 
+  /// The paths under these further conjuncts, which come before the table's own.
+  func paths(of own: FilteredTable, after conjuncts: [TypedExpression], _ rangeTable: RangeTable) -> TablePaths? {
+    let id = own.analysis.relation
+    var known = ConditionAnalysis(relation: id, rangeTable: rangeTable).conditions(of: conjuncts) + own.conditions
+    for place in known.indices.suffix(own.conditions.count) { known[place].source += conjuncts.count }
+    return table(id, rangeTable).map { TablePaths($0, where: conjuncts + own.conjuncts, reading: nil, rangeTable, known: known) }
+  }
+
   /// nil unless it is a table whose index the writer can name.
   func paths(of id: Int, where conjuncts: [TypedExpression], _ writer: SQLWriter) -> TablePaths? {
     guard writer.tables[id]?.slot != nil, writer.lookups[id] == nil, let table = table(id, writer.rangeTable),
       table.isPlannable
     else { return nil }
-    return TablePaths(table, where: conjuncts, reading: writer.usedColumns[id], writer.rangeTable)
+    let known = filteredTables[id].flatMap { $0.table.conjuncts == conjuncts ? $0.table.conditions : nil }
+    return TablePaths(table, where: conjuncts, reading: writer.usedColumns[id], writer.rangeTable, known: known)
   }
 
   /// nil if there is nothing to choose, or if the SELECT has a form for which SQLite chooses.
@@ -108,12 +131,8 @@ package final class PathPlanner {
 
   /// Whether a unique key gives the only row of the only table. SQLite then has no other choice.
   private func findsOneRow(_ join: FlatJoin, _ writer: SQLWriter) -> Bool {
-    guard join.inner.count == 1, !join.conjuncts.contains(where: \.hasSubquery),
-      writer.rangeTable[join.inner[0]].hints == nil,
-      let estimates = TableEstimates(join.inner[0], writer.rangeTable, image)
-    else { return false }
-    let analysis = ConditionAnalysis(relation: join.inner[0], rangeTable: writer.rangeTable)
-    return estimates.hasUniqueKey(within: analysis.fixedColumns(by: join.conjuncts))
+    join.inner.count == 1 && !join.conjuncts.contains(where: \.hasSubquery) && writer.rangeTable[join.inner[0]].hints == nil
+      && filtered(join.inner[0], by: join.conjuncts, writer.rangeTable)?.findsOneRow == true
   }
 
   /// The index for the right side of a left join; nil if SQLite has no other one to prefer.

@@ -22,11 +22,13 @@ struct TablePaths {
   /// For each index that may have the rows: the tests under which it has, and the conditions on each of its keys.
   private let candidates: [(index: IndexedTable.Index, tests: [TypedExpression], conditions: [[KeyCondition]])]
 
+  /// - Parameter known: the conditions of these conjuncts, if they are analysed already.
   init(
-    _ table: IndexedTable, where conjuncts: [TypedExpression], reading usedColumns: Set<Int>?, _ rangeTable: RangeTable
+    _ table: IndexedTable, where conjuncts: [TypedExpression], reading usedColumns: Set<Int>?, _ rangeTable: RangeTable,
+    known: [KeyCondition]? = nil
   ) {
     let analysis = ConditionAnalysis(relation: table.relation, rangeTable: rangeTable)
-    let conditions = analysis.conditions(of: conjuncts)
+    let conditions = known ?? analysis.conditions(of: conjuncts)
     (self.table, self.conjuncts, self.usedColumns) = (table, conjuncts, usedColumns)
     (self.analysis, self.conditions) = (analysis, conditions)
     keyTablePaths = Self.keyTablePaths(table, conjuncts, conditions, analysis)
@@ -63,6 +65,12 @@ struct TablePaths {
 
   /// The same by conditions that name no other relation.
   var ownSearch: AccessPath? { search(before: Set(rangeTable.entries.indices)) }
+
+  /// The share of a path's rows that meet the other conditions on the table alone.
+  func keptShare(of path: AccessPath) -> Double {
+    let rest = conjuncts.indices.filter { !path.sources.contains($0) && conjuncts[$0].relations == [table.relation] }
+    return table.estimates.share(of: conjuncts, at: rest, conditions, analysis)
+  }
 
   /// The partial indexes that may have the rows.
   var partialIndexes: [(conjuncts: [TypedExpression], tests: [TypedExpression])] {
@@ -125,7 +133,7 @@ struct TablePaths {
     let hasAllKeys = keyCount == index.uniqueCount && used.allSatisfy { $0.kind == .equal || $0.kind == .list }
     // A subquery may return any number of values.
     path.isUnique = hasAllKeys && used.allSatisfy { if case .subquery = $0.sql { false } else { true } }
-    let share = used.map(share).reduce(table.estimates.share(index.conjuncts), *)
+    let share = used.map(share).reduce(table.estimates.share(index.conjuncts, analysis), *)
     let bounds = used.count { !$0.kind.isPoint }
     path.rows =
       hasAllKeys
@@ -177,7 +185,7 @@ struct TablePaths {
       return min(1, condition.key.type == .bool ? 0.5 : share * valueCount(condition))
     case .null, .notNull:
       guard case .isNull = condition.sql else { return condition.kind == .null ? Self.givenShare : 1 }
-      return estimates.isAnalyzed ? estimates.share([condition.sql]) : 0.5
+      return estimates.isAnalyzed ? estimates.share([condition.sql], analysis) : 0.5
     case .lower, .upper: return Self.boundShare
     case .narrow: return Self.narrowShare
     }

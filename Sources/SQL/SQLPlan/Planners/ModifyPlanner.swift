@@ -263,7 +263,9 @@ struct ModifyPlanner {
       action.event == .delete
       ? "" : " SET " + UnvalidatedChecks.sets(sets, of: table, analyzer.planner).joined(separator: ", ")
     var text: SQLText = action.event == .delete ? "DELETE FROM " : "UPDATE "
-    writer.paths = PathPlanner(analyzer.planner)
+    let paths = PathPlanner(analyzer.planner)
+    let filtered = paths.filtered(target, by: condition?.conjuncts ?? [], analyzer.rangeTable)
+    writer.paths = paths
     let goal = SearchGoal(
       ignoresOrder: rows.returning.values.isEmpty && !shiftsKeys && !computed.contains(where: \.isVolatile))
     if !givesKey,
@@ -278,21 +280,19 @@ struct ModifyPlanner {
     text += try writer.returning(returned)
     var plan = ModifyPlan(
       event: action.event,
-      relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
+      relation: RelationAccess(table, filtered, image),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
     let counting = analyzer.writes.updateCounting
     // Without a counting, shards would also write unchanged rows.
     if analyzer.mysql != nil { plan.template.counting = counting ?? RowCounting(changed: 1, unchanged: 1) }
-    plan.relation.noteSearch(by: condition?.conjuncts ?? [], where: condition, analyzer.rangeTable, image)
+    plan.relation.noteSearch(by: condition?.conjuncts ?? [], where: condition, analyzer.rangeTable, paths)
     let fixed = plan.template.columns(of: target, fixedBy: condition)
     plan.template.findWrittenKey(of: table, on: plan.relation.tablets, image) { fixed[$0] }
     // MySQL does not count a row that keeps its values, so a second run may compute them again.
     let isRepeatable =
       counting == nil ? condition?.isVolatile != true : !computed.contains(where: \.isVolatile)
-    plan.relation.searches =
-      EntryPlanner(
-        target, where: condition?.conjuncts ?? [], analyzer.rangeTable, image, analyzer.planner.session.rules)?
-      .searches(isRepeatable: isRepeatable, evaluate: analyzer.planner.evaluate) ?? []
+    let entries = filtered.flatMap { EntryPlanner($0, image, paths, analyzer.planner.session.rules) }
+    plan.relation.searches = entries?.searches(isRepeatable: isRepeatable) ?? []
     if action.event == .update, EntryLayout.columns(below: table, image).isDisjoint(with: assigned.keys) {
       plan.template.entryEffect = .unchanged
     }

@@ -51,6 +51,16 @@ struct PredicateCollector {
     for select in selects { collect(select) }
   }
 
+  /// What pruning and global indexes can use: `predicates`, and IN over VALUES, which is not passed on to shards.
+  func keyConditions(of id: Int) -> [TypedExpression] {
+    var conditions = predicates[id] ?? []
+    for filter in filters {
+      guard case .subquery(let subquery) = filter.condition, case .values = subquery.query.body else { continue }
+      if filter.relations.contains(id), filter.condition.relations == [id] { conditions.append(filter.condition) }
+    }
+    return conditions
+  }
+
   private mutating func collect(_ select: Select) {
     var inner = select.condition?.conjuncts ?? []
     for node in select.from { collect(node, isInner: true, &inner) }
@@ -281,132 +291,4 @@ extension [FromNode] {
   /// Relations that a condition may filter. Excludes those of an outer query: a condition in a subquery does not
   /// restrict their rows.
   var filterable: Set<Int> { Set(flatMap(\.relations)).subtracting(flatMap(\.nullableRelations)) }
-}
-
-/// Extracts what conditions say about partition keys.
-struct PruningBuilder {
-  /// Conditions with more alternatives are ignored.
-  private static let maximumAlternatives = 64
-
-  let relation: Int
-  let columns: Set<Int>
-
-  init(relation: Int, columns: Set<Int>) { (self.relation, self.columns) = (relation, columns) }
-
-  init(relation: Int, tree: PartitionTree) {
-    self.relation = relation
-    var (columns, unreliable) = (Set<Int>(), Set<Int>())
-    func collect(_ node: PartitionTree.Node) {
-      columns.formUnion(node.keyColumns)
-      unreliable.formUnion(zip(node.keyColumns, node.keyTypes).filter { !node.canPrune(by: $0.1) }.map(\.0))
-      for child in node.children { collect(child.node) }
-    }
-    collect(tree.root)
-    self.columns = columns.subtracting(unreliable)
-  }
-
-  /// Alternatives, one of which holds if all conditions hold; nil if the conditions do not restrict the keys.
-  func alternatives(_ conditions: [TypedExpression]) -> [[PartitionPruning.Condition]]? {
-    var all: [[PartitionPruning.Condition]] = [[]]
-    var isUseful = false
-    for condition in conditions {
-      guard let some = alternatives(condition) else { continue }
-      guard all.count * some.count <= Self.maximumAlternatives else { continue }
-      isUseful = true
-      all = all.flatMap { head in some.map { head + $0 } }
-    }
-    return isUseful ? all : nil
-  }
-
-  private func alternatives(_ condition: TypedExpression) -> [[PartitionPruning.Condition]]? {
-    switch condition {
-    case .and(let items): return alternatives(items)
-    case .or(let items):
-      var all: [[PartitionPruning.Condition]] = []
-      for item in items {
-        guard let some = alternatives(item) else { return nil }
-        all += some
-      }
-      return all.count <= Self.maximumAlternatives ? all : nil
-    case .inList(let value, let items, false):
-      guard let (column, type) = column(value) else { return nil }
-      let values = items.compactMap { isComparable($0.type, type) ? key($0) : nil }
-      guard values.count == items.count else { return nil }
-      return [[PartitionPruning.Condition(column: column, test: .among(values))]]
-    case .quantified(let signature, false, let value, let array) where signature.isNativeEquality:
-      if case .array(let items, _) = array.unwrapped { return alternatives(.inList(value, items, isNegated: false)) }
-      if let (column, _) = column(value), let values = array.uuidsBeforeCast?.planParameter {
-        return [[PartitionPruning.Condition(column: column, test: .element(values, .convertedUUID))]]
-      }
-      guard let (column, type) = column(value), let element = array.type.elementType, isComparable(element, type),
-        type.oid != SQLType.bpchar.oid, let form = PartitionPruning.ElementForm(element),
-        let values = array.planParameter
-      else { return nil }
-      return [[PartitionPruning.Condition(column: column, test: .element(values, form))]]
-    case .isNull(let value, false):
-      guard let (column, _) = column(value) else { return nil }
-      return [[PartitionPruning.Condition(column: column, test: .isNull)]]
-    case .column(_, _, .bool): return boolean(condition, true)
-    case .not(let value): return boolean(value, false)
-    case .call(let call): return comparison(call)
-    default: return nil
-    }
-  }
-
-  private func boolean(_ value: TypedExpression, _ truth: Bool) -> [[PartitionPruning.Condition]]? {
-    guard let (column, type) = column(value), type.oid == SQLType.bool.oid else { return nil }
-    return [[PartitionPruning.Condition(column: column, test: .among([.constant(.boolean(truth))]))]]
-  }
-
-  private func comparison(_ call: TypedExpression.Call) -> [[PartitionPruning.Condition]]? {
-    guard call.arguments.count == 2, call.signature.kind == .infixOperator else { return nil }
-    // Partition bounds are ordered by code point.
-    guard !call.signature.hasLanguage else { return nil }
-    let mirrored = ["=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="]
-    var name = call.signature.name
-    var (left, right) = (call.arguments[0], call.arguments[1])
-    if column(left) == nil {
-      guard let other = mirrored[name] else { return nil }
-      (left, right, name) = (right, left, other)
-    }
-    guard let (column, type) = column(left), let value = key(right), isComparable(right.type, type) else {
-      return nil
-    }
-    let test: PartitionPruning.Condition.Test
-    switch name {
-    case "=": test = .among([value])
-    case "<": test = .compare(.less, value)
-    case "<=": test = .compare(.lessOrEqual, value)
-    case ">": test = .compare(.greater, value)
-    case ">=": test = .compare(.greaterOrEqual, value)
-    default: return nil
-    }
-    return [[PartitionPruning.Condition(column: column, test: test)]]
-  }
-
-  private func key(_ value: TypedExpression) -> PlanParameter? {
-    if value.type == .bpchar, let padded = value.beforeBlanks?.planParameter { return .mysqlCall("rtrim", [padded]) }
-    return value.planParameter ?? value.uuidsBeforeCast?.planParameter.map { .mysqlCall("_uuid", [$0]) }
-  }
-
-  private func column(_ expression: TypedExpression) -> (Int, SQLType)? {
-    guard case .column(relation, let index, let type) = expression.unwrapped, columns.contains(index),
-      expression.type.folding == type.folding
-    else {
-      return nil
-    }
-    return (index, type)
-  }
-
-  /// Whether values of this type are stored in the same form as the column's.
-  private func isComparable(_ type: SQLType, _ column: SQLType) -> Bool {
-    if type.isFolded, type.folding != column.folding { return false }
-    if type.oid == column.oid { return true }
-    let integers: Set<UInt32> = [
-      SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.oid.oid, SQLType.xid8.oid,
-    ]
-    let texts: Set<UInt32> = [SQLType.text.oid, SQLType.varchar.oid, SQLType.bpchar.oid, SQLType.name.oid]
-    let floats: Set<UInt32> = [SQLType.float4.oid, SQLType.float8.oid]
-    return [integers, texts, floats].contains { $0.contains(type.oid) && $0.contains(column.oid) }
-  }
 }

@@ -11,7 +11,6 @@ final class QueryPlanner {
   private let rangeTable: RangeTable
   private let parts: QueryParts
   private var image: Image
-  private let evaluate: Planner.Evaluate?
   /// Whether one shard runs the query, so that other plans serve only snapshots from before a move.
   private var isFallback = false
 
@@ -20,7 +19,7 @@ final class QueryPlanner {
   var keepsScanOrder: Bool { facts.keepsScanOrder }
 
   init(rangeTable given: RangeTable, planner: Planner, query analyzed: Query, isMySQL: Bool = false) {
-    (image, evaluate) = (planner.image, planner.evaluate)
+    image = planner.image
     let rules = planner.session.rules
     var given = given
     var query = RowPlaces.comparingKeys(in: analyzed, &given, planner)
@@ -83,11 +82,11 @@ final class QueryPlanner {
 
   private func access(_ id: Int) -> RelationAccess {
     guard case .table(let table) = rangeTable[id].source else { preconditionFailure("no table") }
-    var access = RelationAccess(table: table, image: image, relation: id, conditions: facts.collector.predicates[id] ?? [])
+    var access = RelationAccess(table, filtered(id), image)
     access.alias = rangeTable[id].alias
-    access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile, evaluate: evaluate) ?? []
+    access.searches = entries(id)?.searches(isRepeatable: !parts.isVolatile) ?? []
     if parts.identifiesRows(of: id, rangeTable) {
-      access.noteSearch(by: query.search(of: id), where: query.conditionWithoutJoins, rangeTable, image)
+      access.noteSearch(by: query.search(of: id), where: query.conditionWithoutJoins, rangeTable, facts.paths)
       if query.mayAntiJoin(id, rangeTable) {
         for place in access.tablets.indices { access.tablets[place].isAntiJoined = true }
       }
@@ -95,8 +94,12 @@ final class QueryPlanner {
     return access
   }
 
+  private func filtered(_ id: Int) -> FilteredTable? {
+    facts.paths.filtered(id, by: facts.collector.keyConditions(of: id), rangeTable)
+  }
+
   private func entries(_ id: Int) -> EntryPlanner? {
-    EntryPlanner(id, where: facts.collector.predicates[id] ?? [], rangeTable, image, rules)
+    filtered(id).flatMap { EntryPlanner($0, image, facts.paths, rules) }
   }
 
   /// Whether one fragment can read all tables.
@@ -170,22 +173,5 @@ final class QueryPlanner {
   {
     try LocalPlanner(cut, rewriter, shards: shards(rewriter.rangeTable), catalogLinks: facts.collector.links)
       .plan(isRepeatable: facts.isRepeatable, replayedSites: sites, hasSteps: !parts.tables.isEmpty && !isFallback)
-  }
-}
-
-extension RelationAccess {
-  /// The tablets of a table, pruned by the conditions on `relation`.
-  init(table: TableDefinition, image: Image, relation: Int, conditions: [TypedExpression]) {
-    let tree = PartitionTree(table.id, image: image)
-    var pruning: PartitionPruning?
-    if image.isDivided(table),
-      let alternatives = PruningBuilder(relation: relation, tree: tree).alternatives(conditions)
-    {
-      pruning = PartitionPruning(tree: tree, alternatives: alternatives)
-    }
-    self.init(
-      tableID: table.id, name: table.name, tablets: tree.leaves, tabletNames: tree.leafNames, pruning: pruning)
-    let estimates = TableEstimates(table, relation, image)
-    (rangeID, keyName, estimate) = (relation, estimates.rowKey?.name, estimates.estimate(conditions))
   }
 }

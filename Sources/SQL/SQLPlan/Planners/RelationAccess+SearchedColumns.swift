@@ -7,9 +7,11 @@ extension RelationAccess {
   ///   - expressions: those that select the rows; nil: any column may.
   ///   - condition: the WHERE of a statement without joins.
   mutating func noteSearch(
-    by expressions: [TypedExpression]?, where condition: TypedExpression?, _ rangeTable: RangeTable, _ image: Image
+    by expressions: [TypedExpression]?, where condition: TypedExpression?, _ rangeTable: RangeTable, _ paths: PathPlanner
   ) {
-    let isByUniqueKey = fixesUniqueKey(condition, rangeTable, image)
+    let (image, conjuncts) = (paths.image, condition?.conjuncts ?? [])
+    let isByUniqueKey =
+      condition?.hasSubquery == false && paths.filtered(rangeID, by: conjuncts, rangeTable)?.findsOneRow == true
     var names: [String] = []
     for case .column(_, let index, _) in rangeTable.columns(in: expressions ?? [], of: [rangeID]) {
       names.append(rangeTable[rangeID].columns[index].name)
@@ -24,14 +26,6 @@ extension RelationAccess {
       }
       tablets[place].isSearchedByUniqueKey = isByUniqueKey
     }
-  }
-
-  private func fixesUniqueKey(_ condition: TypedExpression?, _ rangeTable: RangeTable, _ image: Image) -> Bool {
-    guard let condition, !condition.hasSubquery, case .table(let table) = rangeTable[rangeID].source else {
-      return false
-    }
-    let fixed = ConditionAnalysis(relation: rangeID, rangeTable: rangeTable).fixedColumns(by: condition.conjuncts)
-    return TableEstimates(table, rangeID, image).hasUniqueKey(within: fixed)
   }
 }
 

@@ -3,11 +3,15 @@ import SQLTypes
 
 /// The WHERE of a scan of one table, if routines change what it reads. Both MySQL and PostgreSQL search an index with the first
 /// values, and test other conditions with the present ones.
-struct ScanCondition {
+final class ScanCondition {
   let analyzer: Analyzer
   let table: TableDefinition
   let relation: Int
-  var indexed: IndexedTable { IndexedTable(table, relation, analyzer.rangeTable, analyzer.planner) }
+  private(set) lazy var indexed = IndexedTable(table, relation, analyzer.rangeTable, analyzer.planner)
+
+  init(analyzer: Analyzer, table: TableDefinition, relation: Int) {
+    (self.analyzer, self.table, self.relation) = (analyzer, table, relation)
+  }
 
   /// For MySQL's dialect: chooses each conjunct from the condition with the first values, or from the one with the present values.
   func combining(_ fixed: TypedExpression, with present: () throws(SQLError) -> TypedExpression) throws(SQLError)
@@ -47,7 +51,7 @@ struct ScanCondition {
 
 extension ScanCondition {
   /// nil unless FROM is a single table.
-  init?(of from: [FromNode], _ analyzer: Analyzer) {
+  convenience init?(of from: [FromNode], _ analyzer: Analyzer) {
     guard from.count == 1, case .relation(let id) = from[0], case .table(let table) = analyzer.rangeTable[id].source
     else { return nil }
     self.init(analyzer: analyzer, table: table, relation: id)

@@ -82,7 +82,7 @@ extension RowwisePlanner {
       query: plan,
       relation: target.isView
         ? nil
-        : RelationAccess(table: table, image: image, relation: target.relation, conditions: condition?.conjuncts ?? []),
+        : RelationAccess(table, target.relation, where: condition?.conjuncts ?? [], analyzer.rangeTable, analyzer.planner),
       keyCount: identity.count - 1, oldColumns: oldColumns, newColumns: newColumns, otherCount: self.others.count,
       actions: zip(actions, late).map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name }), $1) },
       rowLocks: rowLocks

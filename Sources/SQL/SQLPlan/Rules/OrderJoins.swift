@@ -39,8 +39,8 @@ struct OrderJoins {
 
   private func mayUseIndex(_ conjunct: TypedExpression, _ tables: [Int: TableEstimates]) -> Bool {
     conjunct.contains(intoQueries: false) { part in
-      guard case .column(let id, let index, _) = part else { return false }
-      return tables[id]?.indexes.contains { $0.parts[0].column - 1 == index } != false
+      guard case .column(let id, _, _) = part else { return false }
+      return tables[id] == nil || shards.table(id)?.isSearched(by: part) == true
     }
   }
 
@@ -48,7 +48,7 @@ struct OrderJoins {
   private func order(from first: Int, _ tables: [Int: TableEstimates], _ equalities: [Equality])
     -> (order: [Int], cost: Double)?
   {
-    func share(_ id: Int) -> Double { tables[id]?.share(shards.predicates[id] ?? []) ?? 1 }
+    func share(_ id: Int) -> Double { shards.filtered(id)?.share ?? 1 }
     var (order, cost) = ([first], tables[first]?.rows ?? 0)
     var rows = cost * share(first)
     while order.count < tables.count {
@@ -57,8 +57,9 @@ struct OrderJoins {
         let columns = Set(equalities.filter { $0.table == id && order.contains($0.other) }.map(\.column))
         guard !columns.isEmpty else { continue }
         let matches = rows * max(1, columns.sorted().map(table.distinctValues).reduce(table.rows, /))
-        let leading = table.indexes.filter { columns.contains($0.parts[0].column - 1) }
-        let access: Narrowing.Access = leading.contains { $0.id == table.rowKey?.id } ? .clustered : .indexed
+        let keys = columns.map { TypedExpression.column(relation: id, index: $0, shards.rangeTable[id].columns[$0].type) }
+        let leading = keys.flatMap { shards.table(id)?.indexes(searchedBy: $0) ?? [] }
+        let access: Narrowing.Access = leading.contains { $0.name == .rowKey } ? .clustered : .indexed
         let work = leading.isEmpty ? table.rows * (1 + share(id) * Self.indexingCost) : matches * access.cost
         steps.append((id, rows * Self.searchCost + work, matches * share(id)))
       }

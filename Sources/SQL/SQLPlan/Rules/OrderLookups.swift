@@ -6,18 +6,46 @@ import SQLTypes
 /// of a tenant, and in a subquery it does so for each outer row. Joins without such an index are left to it.
 struct OrderLookups {
   /// Whatever SQLite would have chosen, reading so many rows cannot be much slower.
-  fileprivate static let fewRows = 1000.0
+  private static let fewRows = 1000.0
 
   let rewriter: Rewriter
 
   func apply(to query: Query) -> Query? {
-    guard let join = InnerJoin(query, rewriter.rangeTable, rewriter.image) else { return nil }
-    let lookups = IndexLookups(join)
-    guard lookups.hasCoarsePrefix,
-      let best = query.ownRelations.compactMap(lookups.order).min(by: { $0.rowsRead < $1.rowsRead }),
+    let rangeTable = rewriter.rangeTable
+    guard let join = InnerJoin(query, rangeTable, rewriter.image),
+      join.tables.values.contains(where: { !Self.coarseColumns($0).isEmpty })
+    else { return nil }
+    let conjuncts = join.conjuncts.filter { !$0.hasSubquery }
+    let tables = query.ownRelations.compactMap { rewriter.pathPlanner.table($0, rangeTable) }.map { table in
+      let conditions = ConditionAnalysis(relation: table.relation, rangeTable: rangeTable).conditions(of: conjuncts)
+      return TablePaths(table, where: conjuncts, reading: nil, rangeTable, known: conditions.filter { $0.fixedColumn != nil })
+    }
+    guard tables.contains(where: { !$0.fixedColumns(before: []).isDisjoint(with: Self.coarseColumns($0.table.estimates)) }),
+      let best = tables.compactMap({ order(from: $0, tables) }).min(by: { $0.rowsRead < $1.rowsRead }),
       best.rowsRead <= Self.fewRows
     else { return nil }
     return query.with(join.ordered(best.order))
+  }
+
+  /// The first of several columns of an index, if they have many rows for each value.
+  private static func coarseColumns(_ table: TableEstimates) -> [Int] {
+    let leading = table.indexes.filter { $0.parts.count > 1 }.map { $0.parts[0].column - 1 }
+    return leading.filter { table.rows / table.distinctValues($0) > fewRows }
+  }
+
+  /// Adds the table with the fewest rows to read until all are joined. nil if no index leads to one.
+  private func order(from first: TablePaths, _ tables: [TablePaths]) -> (order: [Int], rowsRead: Double)? {
+    var (order, rows, rowsRead) = ([Int](), 1.0, 0.0)
+    while case let unknown = Set(tables.map(\.table.relation)).subtracting(order), !unknown.isEmpty {
+      let open = order.isEmpty ? [first] : tables.filter { unknown.contains($0.table.relation) }
+      let paths = open.flatMap { table in table.paths(before: unknown).map { (table, $0) } }
+      guard let (table, path) = paths.min(by: { $0.1.rows < $1.1.rows }) else { return nil }
+      let (fixed, estimates) = (table.fixedColumns(before: unknown).sorted(), table.table.estimates)
+      rowsRead += rows * path.rows
+      if !path.isUnique { rows *= max(1, fixed.map(estimates.distinctValues).reduce(estimates.rows, /)) }
+      order.append(path.relation)
+    }
+    return (order, rowsRead)
   }
 }
 
@@ -27,65 +55,5 @@ extension OrderLookups: RewriteRule {
   init?(_ context: RuleContext) {
     guard context.facts.parts.tables.count > 1 else { return nil }
     self.init(rewriter: context.rewriter)
-  }
-}
-
-/// The searches by which a join's equalities lead from table to table.
-private struct IndexLookups {
-  /// A column that equals a value made of constants, outer rows and these tables of the join.
-  private struct Key {
-    var (table, column): (Int, Int)
-    var needs: Set<Int>
-  }
-
-  private let join: InnerJoin
-  private let keys: [Key]
-
-  init(_ join: InnerJoin) {
-    var keys: [Key] = []
-    for case .call(let call) in join.conjuncts where call.signature.isNativeEquality {
-      for (side, other) in zip(call.arguments, call.arguments.reversed()) where !other.hasSubquery && !other.isVolatile
-      {
-        guard case .column(let id, let column, let type) = side.unwrapped, join.tables[id] != nil,
-          type.comparesLike(side.type), type.comparesLike(other.type)
-        else { continue }
-        keys.append(Key(table: id, column: column, needs: Set(other.relations).intersection(join.tables.keys)))
-      }
-    }
-    (self.join, self.keys) = (join, keys)
-  }
-
-  /// Whether a key is the first of several columns of an index, and has many rows for each value.
-  var hasCoarsePrefix: Bool {
-    keys.contains { key in
-      guard let table = join.tables[key.table], table.rows / table.distinctValues(key.column) > OrderLookups.fewRows else {
-        return false
-      }
-      return table.indexes.contains { $0.parts.count > 1 && $0.parts[0].column - 1 == key.column }
-    }
-  }
-
-  /// Adds the table with the fewest rows to read until all are joined. nil if no index leads to one.
-  func order(from first: Int) -> (order: [Int], rowsRead: Double)? {
-    var (order, rows, rowsRead) = ([Int](), 1.0, 0.0)
-    while order.count < join.tables.count {
-      let open = order.isEmpty ? [first] : join.tables.keys.filter { !order.contains($0) }.sorted()
-      guard let next = open.compactMap({ lookup(of: $0, after: order) }).min(by: { $0.rowsRead < $1.rowsRead })
-      else { return nil }
-      (rowsRead, rows) = (rowsRead + rows * next.rowsRead, rows * next.rowsFound)
-      order.append(next.id)
-    }
-    return (order, rowsRead)
-  }
-
-  /// One search in the table's best index.
-  private func lookup(of id: Int, after earlier: [Int]) -> (id: Int, rowsRead: Double, rowsFound: Double)? {
-    guard let table = join.tables[id] else { return nil }
-    func rows(_ columns: [Int]) -> Double {
-      table.hasUniqueKey(within: Set(columns)) ? 1 : max(1, columns.map(table.distinctValues).reduce(table.rows, /))
-    }
-    let known = Set(keys.filter { $0.table == id && $0.needs.isSubset(of: earlier) }.map(\.column))
-    let prefixes = table.indexes.map { Array($0.parts.map { $0.column - 1 }.prefix(while: known.contains)) }
-    return prefixes.filter { !$0.isEmpty }.map(rows).min().map { (id, $0, rows(known.sorted())) }
   }
 }

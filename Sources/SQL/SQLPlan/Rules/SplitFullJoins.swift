@@ -61,10 +61,10 @@ final class SplitFullJoins: RewriteRule {
   }
 
   private func isIndexed(_ key: TypedExpression, _ side: FromNode) -> Bool {
-    guard case .column(let id, let index, _) = key.unwrapped, side == .relation(id),
-      let table = TableEstimates(id, rewriter.rangeTable, rewriter.image)
+    // SQLite's index on an expression can give a FULL JOIN wrong rows.
+    guard case .column(let id, _, _) = key.unwrapped, side == .relation(id), case .table = rewriter.rangeTable[id].source
     else { return false }
-    return isLocal || table.indexes.contains { $0.parts[0].column - 1 == index }
+    return isLocal || rewriter.pathPlanner.table(id, rewriter.rangeTable)?.isSearched(by: key) == true
   }
 
   static func union(of node: FromNode, _ columns: [TypedExpression], isOrdered: Bool) -> Query? {

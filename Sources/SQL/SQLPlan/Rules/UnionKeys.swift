@@ -19,7 +19,7 @@ struct UnionKeys {
     for link in JoinLinks(rangeTable: rangeTable, query: root, filters: filters).links {
       let (id, source) = (link.column.relation, link.source.relation)
       guard inUnions.contains(id), !inUnions.contains(source), all[id] == nil, let own = shards.predicates[source],
-        let search = shards.paths.paths(of: source, where: own, rangeTable)?.ownSearch, search.rows <= Self.fewRows
+        let rows = shards.paths.filtered(source, by: own, rangeTable)?.searchedRows, rows <= Self.fewRows
       else { continue }
       let keys = Query(Select(targets: [column(link.source)], from: [.relation(source)], condition: .all(own)))
       all[id] = [.among([column(link.column)], keys)]

@@ -1,4 +1,3 @@
-import Metadata
 import SQLTree
 import SQLTypes
 
@@ -16,13 +15,13 @@ struct UnindexedLookups {
 
   private let commonTables: [Int: CommonTableQuery]
   private let rangeTable: RangeTable
-  private let image: Image
+  private let paths: PathPlanner
   /// Whether the statement runs on the compute node's copies, which find rows by the hash of any columns.
   private let isLocal: Bool
 
-  init(rangeTable: RangeTable, image: Image, query: Query, isLocal: Bool) {
+  init(rangeTable: RangeTable, paths: PathPlanner, query: Query, isLocal: Bool) {
     self.rangeTable = rangeTable
-    self.image = image
+    self.paths = paths
     self.isLocal = isLocal
     var selects: [Select] = []
     var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
@@ -65,7 +64,7 @@ struct UnindexedLookups {
   private mutating func collect(_ select: Select) {
     let keys = Self.keys(select.conditions.flatMap(\.conjuncts))
     let own = select.from.flatMap(\.relations)
-    guard !keys.isEmpty else { return }
+    guard keys.contains(where: { !$0.others.isEmpty }) else { return }
     var earlier: [Int: Set<Int>] = [:]
     for node in select.from { node.collectOrder(&earlier) }
     let isCorrelated = keys.contains { !$0.others.isEmpty && $0.others.isDisjoint(with: own) }
@@ -98,10 +97,7 @@ struct UnindexedLookups {
     keys.filter { $0.relation == relation && !$0.others.isEmpty && $0.others.isSubset(of: seen) }
   }
 
-  private func indexes(of relation: Int) -> [IndexDefinition] {
-    guard !isLocal, case .table(let table) = rangeTable[relation].source else { return [] }
-    return image.indexes(of: table.id).filter(\.servesAllRows)
-  }
+  private func table(_ relation: Int) -> IndexedTable? { isLocal ? nil : paths.table(relation, rangeTable) }
 
   private func fixedColumns(_ relation: Int, _ keys: [Key]) -> Set<Int> {
     Set(keys.filter { $0.relation == relation && $0.others.isEmpty }.compactMap(\.column))
@@ -109,10 +105,7 @@ struct UnindexedLookups {
 
   /// Whether constants select a single row by a unique index.
   private func isSingle(_ relation: Int, _ keys: [Key]) -> Bool {
-    let fixed = fixedColumns(relation, keys)
-    return indexes(of: relation).contains { index in
-      index.isAlwaysUnique && index.parts.allSatisfy { fixed.contains($0.column - 1) }
-    }
+    table(relation)?.estimates.hasUniqueKey(within: fixedColumns(relation, keys)) == true
   }
 
   /// Whether SQLite finds the rows by an index, including automatic ones.
@@ -122,7 +115,7 @@ struct UnindexedLookups {
     let columns = Set(known.compactMap(\.column))
     var hasRowIDs = true
     switch rangeTable[relation].source {
-    case .table(let table): hasRowIDs = image.rowKey(of: table.id) == nil
+    case .table(let table): hasRowIDs = paths.image.rowKey(of: table.id) == nil
     case .virtual: break
     case .subquery, .commonTable: return columns.isEmpty || columns.contains { staysIndexed($0, of: relation) }
     default: return true
@@ -133,16 +126,8 @@ struct UnindexedLookups {
       }
     }
     if hasRowIDs, !isCorrelated, !columns.isEmpty { return true }
-    let fixed = fixedColumns(relation, keys)
-    let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [:])
-    let expressions = known.filter { $0.column == nil }.compactMap {
-      writer.definitionText($0.expression, of: relation)?.plain
-    }
-    return indexes(of: relation).contains { index in
-      if let first = index.parts.first?.expression, expressions.contains(first.storageExpression) { return true }
-      let usable = index.parts.prefix { columns.contains($0.column - 1) || fixed.contains($0.column - 1) }
-      return usable.contains { columns.contains($0.column - 1) }
-    }
+    guard let table = table(relation), case let fixed = fixedColumns(relation, keys) else { return false }
+    return known.contains { !table.indexes(searchedBy: $0.expression, beside: fixed).isEmpty }
   }
 
   /// Whether SQLite finds rows by this column, whether it merges the subqueries on its way or stores them.
@@ -150,7 +135,9 @@ struct UnindexedLookups {
     let entry = rangeTable[relation]
     var query: Query?
     switch entry.source {
-    case .table: return isStored || isLocal || indexes(of: relation).contains { $0.parts[0].column - 1 == column }
+    case .table:
+      let key = TypedExpression.column(relation: relation, index: column, entry.columns[column].type)
+      return isStored || table(relation)?.isSearched(by: key) != false
     case .subquery(let inner) where !entry.isIsland && !entry.isLateral: query = inner
     case .commonTable(let id) where commonTables[id]?.isRecursive == false: query = commonTables[id]?.query
     default: break
