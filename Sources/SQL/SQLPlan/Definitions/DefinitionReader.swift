@@ -10,6 +10,8 @@ package struct DefinitionReader {
   let parse: Planner.Parse
   /// Writes IN as IN. PostgreSQL prints `= ANY (ARRAY[…])`, which for some types reads back as another expression.
   let keepsInLists: Bool
+  /// For conditions. With `display`, one that calls an overload of `citext` stays as it was written.
+  var purpose = Analyzer.Purpose.stored
 
   package init(names: SessionNames, keepsInLists: Bool = false, parse: @escaping Planner.Parse) {
     self.keepsInLists = keepsInLists
@@ -95,7 +97,7 @@ package struct DefinitionReader {
   ) throws(SQLError) -> (analyzer: Analyzer, typed: TypedExpression) {
     let analyzer = Analyzer(
       planner: Planner(image: names.image, session: names.session, parse: parse), text: nil)
-    analyzer.clause = .check
+    (analyzer.clause, analyzer.purpose) = (.check, purpose)
     let scope = Scope(parent: nil)
     _ = analyzer.writes.addWritten(table, alias: nil, scope)
     return (analyzer, try analyzer.expressions.analyze(analyzer.parseExpression(text), scope))

@@ -118,8 +118,10 @@ extension Planner {
     guard !StoredExpression(text, parse: parse).isMySQL else { return text }
     var standard = self
     for name in ["datestyle", "intervalstyle", "extra_float_digits"] { standard.session.settings[name] = nil }
-    return DefinitionReader(names: standard.names, parse: standard.parse).condition(text, of: table, isPretty: false)?
-      .text ?? text
+    var reader = DefinitionReader(names: standard.names, parse: standard.parse)
+    // A column that is no longer `citext` makes functions such as `replace` heed the case.
+    reader.purpose = .display
+    return reader.condition(text, of: table, isPretty: false)?.text ?? text
   }
 
   /// SQL for an expression that is converted as in an assignment. Unlike a cast, that refuses texts that are too long.
