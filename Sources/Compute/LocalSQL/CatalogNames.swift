@@ -39,7 +39,8 @@ package struct CatalogNames: Sendable {
     if text == "-" { return 0 }
     switch type.oid {
     case SQLType.regproc.oid, SQLType.regprocedure.oid:
-      return try FunctionNames.oid(text, as: type, names, parse: CatalogText.parse)
+      return try Planner(image: names.image, session: names.session, parse: CatalogText.parse)
+        .functionOID(named: text, as: type)
     case SQLType.regclass.oid: return try RelationNames.oid(text, names, isStored: isStored)
     case SQLType.regnamespace.oid:
       let name = try RelationNames.parts(text).last ?? ""

@@ -121,22 +121,6 @@ extension TypedExpression {
   }
 }
 
-/// What decides which policies hold for a role.
-package struct RoleStanding: Sendable, Hashable {
-  var roles: Set<ObjectID>
-  package var bypasses: Bool
-
-  package init(_ role: ObjectID, _ image: Image) {
-    roles = Set(image.inheritedRoles(of: role))
-    bypasses =
-      image.roles[role]?.isSuperuser == true || image.properties(of: role).contains(.role(.bypassesRowSecurity))
-  }
-
-  package func isBound(by table: TableDefinition, _ image: Image) -> Bool {
-    !bypasses && (!roles.contains(table.ownerID) || image.properties(of: table.id).contains(.rowSecurity(.forced)))
-  }
-}
-
 extension TableDefinition {
   /// Whether policies decide which of its rows the role sees.
   package func hasRowSecurity(for role: ObjectID, in image: Image) -> Bool {

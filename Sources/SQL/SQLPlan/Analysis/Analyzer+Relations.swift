@@ -1,4 +1,6 @@
 import Metadata
+import MySQLParser
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -222,4 +224,8 @@ extension Analyzer {
     defer { mysql = outer }
     return try body()
   }
+}
+
+extension ViewDefinition {
+  package var isTemptable: Bool { MySQLParser.isTemptable(view: query) }
 }

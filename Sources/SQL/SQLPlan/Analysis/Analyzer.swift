@@ -132,3 +132,13 @@ final class Analyzer: AnalyzerPart {
 
   func leave(_ outer: (TextContext, ClauseKind)) { (context, clause) = outer }
 }
+
+extension Analyzer {
+  /// 42P18 if a parameter's type could not be inferred. For a part, a later one may still do that.
+  func checkParameters() throws(SQLError) {
+    guard planner.earlierRows == nil else { return }
+    for (index, type) in parameterTypes.enumerated() where type.oid == SQLType.unknown.oid {
+      throw .untypedParameter(at: index)
+    }
+  }
+}

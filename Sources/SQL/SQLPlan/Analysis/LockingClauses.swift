@@ -96,7 +96,7 @@ struct LockingClauses {
     analyzer.require(.update, on: id)
     switch rangeTable[id].source {
     case .table(let table):
-      accesses.append(RelationAccess(table, id, where: conditions, rangeTable, analyzer.planner))
+      accesses.append(analyzer.planner.indexFacts.tablets(of: table, id, where: conditions, rangeTable, analyzer.planner))
     case .subquery(let query) where isLockable(id): collectAccesses(query, &accesses)
     default: break
     }

@@ -1,3 +1,5 @@
+import Metadata
+import SQLTree
 import SQLTypes
 
 // Copies of queries with their parts replaced.
@@ -143,5 +145,16 @@ extension RangeTable.SetFunction {
     }
     copy.isLateral = copy.arguments.contains { !$0.relations.isEmpty }
     return copy
+  }
+}
+
+extension Query {
+  /// The same with one column if it has none, because rows are counted by their values.
+  var withColumn: Query {
+    guard columns.isEmpty, case .select(var select) = body else { return self }
+    select.targets = [.constant(.null, .int4)]
+    var query = with(select)
+    query.columns = [Column(name: "", type: .int4)]
+    return query
   }
 }

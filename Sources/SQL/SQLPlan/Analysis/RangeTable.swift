@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -125,4 +126,21 @@ struct RangeTable {
   mutating func extend(_ id: Int, with columns: [Column]) { entries[id].columns += columns }
 
   subscript(id: Int) -> Entry { entries[id] }
+}
+
+extension VirtualRelation {
+  /// The schema of relations whose rows the executor gives, by their names.
+  package static let given = "given rows"
+
+  init(given name: String, _ columns: [RangeTable.Column]) {
+    self.init(
+      schema: Self.given, name: name, oid: 0, columns: columns.map { Column($0.name, $0.type) }, content: .given)
+  }
+}
+
+extension RangeTable.Entry {
+  /// nil unless the executor gives its rows.
+  var givenName: String? {
+    if case .virtual(let relation) = source, relation.content == .given { relation.name } else { nil }
+  }
 }

@@ -48,51 +48,6 @@ extension Planner {
     try replacingNames(in: resolvingLiterals(inQuery: query), qualifiedName)
   }
 
-  func qualifiedName(_ place: Analyzer.Reference) -> String? {
-    guard
-      let (id, name) = image.relation(place.id).map({ ($0.schemaID, $0.name) })
-        ?? image.functions[place.id].map({ ($0.schemaID, $0.name) }),
-      let schema = image.schemas[id], schema.session == nil
-    else { return nil }
-    return quoteIdentifier(schema.name) + "." + quoteIdentifier(name)
-  }
-
-  /// The query with other texts for the relations that FROM names; where `replacement` returns nil, the name stays.
-  private func replacingNames(
-    in query: String, _ replacement: (Analyzer.Reference) -> String?
-  ) throws(SQLError) -> String {
-    let analyzer = Analyzer(planner: self, text: nil, notesNames: true)
-    guard case .select(let select)? = try parse(query).first?.statement else { return query }
-    _ = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
-    return try replacingNames(in: query, analyzer, replacement)
-  }
-
-  /// The same for a text that is analysed.
-  func replacingNames(in query: String, _ analyzer: Analyzer, _ replacement: (Analyzer.Reference) -> String?)
-    throws(SQLError) -> String
-  {
-    var edit = TextEdit(query)
-    for place in analyzer.names.references {
-      guard let text = replacement(place) else { continue }
-      if let function = image.functions[place.id], function.kind == "operator" {
-        let schema = quoteIdentifier(image.schemas[function.schemaID]?.name ?? "")
-        let qualified = "OPERATOR(\(schema).\(function.name))"
-        guard !function.hasOwnPrecedence else {
-          throw SQLError(
-            .featureNotSupported,
-            "the operator \(function.name) of users is not supported in a definition without its schema",
-            hint: "Write \(qualified), and parentheses around its operands.")
-        }
-        // No other blanks, so that the text is the same after a dump and reload. A number may end in a point.
-        let blank = edit.bytes.prefix(place.location).last == UInt8(ascii: ".") ? " " : ""
-        edit.replace(place.location..<place.location + function.name.utf8.count, with: blank + qualified)
-        continue
-      }
-      edit.replace(edit.name(at: place.location), with: text)
-    }
-    return edit.result()
-  }
-
   /// What the rows of a partition meet, as SQL text; nil: all do.
   package func partitionCondition(of table: ObjectID) -> String? {
     // Other date styles print zones as abbreviations, which may read back as other zones.
@@ -128,16 +83,5 @@ package struct QueryMeaning: Equatable {
   /// Whether the query may depend on a table's column with this attribute number.
   package func needs(_ attribute: Int, of table: ObjectID) -> Bool {
     positional.contains(table) || access.contains { $0.relation == table && $0.columns[attribute] != nil }
-  }
-}
-
-extension Analyzer {
-  /// A table or view that FROM names, outside of the views that it reads.
-  struct Reference {
-    var id: ObjectID
-    var location: SourceLocation
-    var hasAlias: Bool
-    /// Whether its alias names columns by their positions.
-    var namesColumns = false
   }
 }

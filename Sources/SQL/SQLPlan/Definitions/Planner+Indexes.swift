@@ -61,24 +61,6 @@ extension Planner {
   }
 }
 
-extension TypedExpression {
-  /// Whether equal arguments always give the same value.
-  var isImmutable: Bool {
-    !contains { part in
-      switch part {
-      case .nextValue: true
-      case .call(let call): call.signature.volatility != .immutable
-      default: false
-      }
-    }
-  }
-}
-
-extension IndexDefinition {
-  /// Whether lookups by its columns can use it whatever rows they look for.
-  var servesAllRows: Bool { options.condition == nil && options.isOrdered }
-}
-
 extension IndexDefinition.Part {
   /// The number of its column; nil for an expression. As in SQLite, a column with COLLATE is no expression.
   package func bareColumn(in table: TableDefinition) -> Int? {

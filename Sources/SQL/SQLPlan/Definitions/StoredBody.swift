@@ -111,18 +111,7 @@ private struct BodyText {
   }
 }
 
-/// Collects the analyzers of one statement of a `StoredBody`.
-///
-/// Unchecked because only the thread that plans the statement uses it.
-final class BodyAnalyzers: @unchecked Sendable {
-  var all: [Analyzer] = []
-}
-
 extension Planner {
-  /// Whether it only resolves the names of a body. It then assumes the keys and triggers that the body needs, because a dump creates
-  /// them after the function.
-  var isBindingBody: Bool { bodyAnalyzers != nil }
-
   /// The new function with the names in its body resolved for good. See `StoredBody`.
   package func bindingBody(of function: FunctionDefinition) throws(SQLError) -> FunctionDefinition {
     guard !function.inputs.contains(where: \.type.isPolymorphic) else {

@@ -70,6 +70,15 @@ extension Analyzer {
   func noteRow(_ item: Scope.Item, at location: SourceLocation) {
     noteName { if case .column(let id, _, _)? = item.columns.first?.expression { $0.rows[location] = id } }
   }
+
+  /// A table or view that FROM names, outside of the views that it reads.
+  struct Reference {
+    var id: ObjectID
+    var location: SourceLocation
+    var hasAlias: Bool
+    /// Whether its alias names columns by their positions.
+    var namesColumns = false
+  }
 }
 
 /// The columns, relations, functions, types and fields that a stored expression or a view's query uses.

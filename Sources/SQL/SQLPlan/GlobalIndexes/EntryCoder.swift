@@ -18,7 +18,7 @@ package struct EntryCoder: Sendable {
   /// The entry for a row's values of `attributes`; nil if the row has none.
   ///
   /// - Parameter address: the row's tablet and hidden key, if the index `hasRowAddress`.
-  package func entry(for row: [StoredValue], at address: @autoclosure () -> [StoredValue], _ evaluate: Planner.Evaluate)
+  package func entry(for row: [StoredValue], at address: @autoclosure () -> [StoredValue], _ evaluate: Evaluate)
     throws(SQLError) -> [StoredValue]?
   {
     guard let computed = global.computedKey else { return row.prefix(global.keyCount).contains(.null) ? nil : row }

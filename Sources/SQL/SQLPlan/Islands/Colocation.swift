@@ -1,19 +1,6 @@
 import Metadata
 import SQLTypes
 
-/// The tables of a query that shards can run: on one shard, or once for each partition.
-///
-/// In the second case the rows of FROM and WHERE are right in sum. What the query does with them is the caller's concern.
-struct Colocation {
-  /// A connection of SQLite has one file and ten attached ones.
-  static let maximumTablets = 11
-
-  /// Ids in the range table, in the order of their slots.
-  var tables: [Int]
-  /// The partitioned tables of which each row needs a row, so that their conditions prune. Empty if it runs once.
-  var drivers: [Int] = []
-}
-
 /// How a table is partitioned, without its names.
 struct PartitionKeys {
   private struct Level: Equatable {

@@ -208,7 +208,7 @@ package struct FetchSchedule {
       return isNarrowed || narrowsOthers(input, rows: rows) ? .largeButNarrowed : .large
     }
     if let (rows, cost) = estimate(input) {
-      if hasWidened, prefixRows != nil, rows <= NestedLoops.fewRows { return .few }
+      if hasWidened, prefixRows != nil, rows <= TableLookup.fewRows { return .few }
       guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
       // A long search for few rows waits until the prefix has grown to a like cost.
       let isCheap = prefixRows.map { cost <= Double(max(Self.fewRows, $0 * Self.growth)) } == true

@@ -160,11 +160,3 @@ struct JoinLinks {
     }
   }
 }
-
-extension SQLType {
-  /// Whether values of both types are stored in one form, and are equal by one rule that a list of keys can express.
-  func comparesLike(_ other: SQLType) -> Bool {
-    sqliteColumnType == other.sqliteColumnType && equalityCollation == other.equalityCollation
-      && sqliteColumnType != "REAL" && groupingFunction == nil && other.groupingFunction == nil
-  }
-}

@@ -140,22 +140,8 @@ extension Query {
   }
 }
 
-extension SQLType {
-  /// Whether `MergeKey` knows the order of its stored values.
-  var isMergedAsStored: Bool {
-    groupingFunction == nil && sqliteOrderCollation == sqliteCollation && sqliteCollation != "PG_JSONB"
-  }
-}
-
 extension MergeKey {
   init(_ key: SortKey, column: Int) {
-    let type = key.expression.type
-    let named: [String?: KeyOrder.Comparison] = [
-      "PG_NUMERIC": .numeric, "PG_CITEXT": .lowercase, "NOCASE": .lowercaseASCII,
-    ]
-    self.init(
-      column: column, isDescending: key.isDescending, nullsFirst: key.nullsFirst,
-      comparison: named[type.sqliteCollation] ?? type.folding.map { .folded($0) }
-        ?? (type.keepsBlanks ? .trimmed : .stored))
+    self.init(column: column, type: key.expression.type, isDescending: key.isDescending, nullsFirst: key.nullsFirst)
   }
 }

@@ -91,8 +91,3 @@ struct TieKeys {
     .column(relation: id, index: index, rewriter.rangeTable[id].columns[index].type)
   }
 }
-
-extension SortKey {
-  /// SQLite's own order.
-  init(ascending value: TypedExpression) { self.init(expression: value, isDescending: false, nullsFirst: true) }
-}

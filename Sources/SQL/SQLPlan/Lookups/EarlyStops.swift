@@ -105,13 +105,3 @@ struct EarlyStops {
     QueryWalker.outerRelations(of: value, rewriter.rangeTable)
   }
 }
-
-extension TypedExpression.AggregateCall {
-  /// For `min` and `max`: the order in which the first row has the result.
-  var extremeOrder: SortKey? {
-    guard ["min", "max"].contains(signature.name), signature.parts != nil, filter == nil,
-      !signature.hasLanguage || signature.language != nil, orderBy.isEmpty, let value = arguments.first
-    else { return nil }
-    return SortKey(expression: value, isDescending: signature.name == "max", nullsFirst: false, language: signature.language)
-  }
-}

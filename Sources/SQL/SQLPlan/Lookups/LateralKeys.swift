@@ -91,17 +91,3 @@ struct LateralKeys {
     return result
   }
 }
-
-extension Query {
-  /// The SELECTs of a UNION ALL, or the only SELECT. nil if they do more than join, filter and compute columns.
-  var plainBranches: [Query]? {
-    guard limit == nil, offset == nil else { return nil }
-    switch body {
-    case .setOperation(.union, isAll: true, let left, let right):
-      guard let left = left.plainBranches, let right = right.plainBranches else { return nil }
-      return left + right
-    case .select(let select): return select.distinct == .no && !select.isGrouped && !select.hasWindows ? [self] : nil
-    default: return nil
-    }
-  }
-}

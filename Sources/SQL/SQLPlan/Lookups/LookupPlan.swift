@@ -13,14 +13,19 @@ final class LookupPlan: Sendable {
   /// See `RepeatableQuery`.
   let replayedSites: [ObjectIdentifier: Int]
 
-  init(local: LocalPlan, lookups: [TableLookup], budgetRows: Int, _ query: RepeatableQuery) {
+  init(
+    local: LocalPlan, lookups: [TableLookup], budgetRows: Int, readsSettings: Bool, replayedSites: [ObjectIdentifier: Int]
+  ) {
     (self.local, self.lookups, self.budgetRows) = (local, lookups, budgetRows)
-    (readsSettings, replayedSites) = (query.readsSettings, query.replayedSites)
+    (self.readsSettings, self.replayedSites) = (readsSettings, replayedSites)
   }
 }
 
 /// How shards find a table's rows. In `access` and `templates`, $1, $2 … are the lookup's arguments.
 struct TableLookup: Sendable {
+  /// So many rows cost about as much as a request.
+  static let fewRows = 100.0
+
   /// See `Paging`.
   struct Page {
     var order: [MergeKey]

@@ -97,7 +97,7 @@ struct LookupPlanner {
       return $0.links.isEmpty
     }
     guard !scans.contains(where: { $0.estimate?.rows ?? 0 > largest }) else { return nil }
-    return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), repeatable)
+    return LookupPlan(local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), readsSettings: repeatable.readsSettings, replayedSites: repeatable.replayedSites)
   }
 
   private var earlyStops: EarlyStops { EarlyStops(rewriter: rewriter, predicates: shards.predicates) }
@@ -248,7 +248,7 @@ struct LookupPlanner {
         return island?.query?.returnsFewRows(of: search.relation) == true || hasFewKeys(search.relation, root)
       }
       if open.isEmpty { return island != nil || search.relation == prefixTable }
-      if search.first != nil, search.rows ?? 0 > NestedLoops.fewRows { return false }
+      if search.first != nil, search.rows ?? 0 > TableLookup.fewRows { return false }
       return open.allSatisfy { !links.sources(of: $0, for: search.relation).isSubset(of: chosen) }
     }
     while let next = searches.first(where: { !chosen.contains($0.relation) && !isReplaced($0) }) {
@@ -260,7 +260,7 @@ struct LookupPlanner {
   /// Whether an island reduces the table to so few groups that pages would fetch more.
   private func hasFewGroups(_ island: Query, of id: Int) -> Bool {
     let rows = TableEstimates(id, shards.rangeTable, shards.image)?.rows ?? 0
-    return QueryEstimates(shards: shards).estimate(island).rows <= max(Self.fewGroups, rows / NestedLoops.fewRows)
+    return QueryEstimates(shards: shards).estimate(island).rows <= max(Self.fewGroups, rows / TableLookup.fewRows)
   }
 
   /// Whether the keys of another table select a small part of this one.
@@ -270,7 +270,7 @@ struct LookupPlanner {
     return JoinLinks(rangeTable: rewriter.rangeTable, query: root, filters: filters).links.contains { link in
       guard link.column.relation == id else { return false }
       guard let keys = shards.with(rewriter.rangeTable).filtered(link.source.relation)?.estimate.rows else { return true }
-      return keys * table.rows / table.distinctValues(link.column.index) <= NestedLoops.fewRows
+      return keys * table.rows / table.distinctValues(link.column.index) <= TableLookup.fewRows
     }
   }
 

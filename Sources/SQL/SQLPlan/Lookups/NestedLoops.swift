@@ -54,9 +54,6 @@ struct NestedLoops {
     var isExact: Bool
   }
 
-  /// So many rows cost about as much as a request.
-  static let fewRows = 100.0
-
   let query: Query
   private(set) var order: [Int] = []
   private(set) var searches: [Search] = []
@@ -165,7 +162,7 @@ struct NestedLoops {
         left[id] == nil || !inner.contains(where: { named(by: $0).contains(id) }),
         let first = firstRows(of: id, before: order[(place + 1)...], isExistence: false),
         var found = search(id, without: Set(order[place...]), first: first),
-        (found.rows ?? 0) * table.share > Self.fewRows
+        (found.rows ?? 0) * table.share > TableLookup.fewRows
       else { continue }
       if id == prefixTable, found.conjuncts.allSatisfy(\.isJoinOfColumns) { continue }
       found.first?.orders[0] += rewriter.rangeTable[id].scanOrder
@@ -179,7 +176,7 @@ struct NestedLoops {
       guard search.first == nil, search.relation != order[0], let table = filtered[search.relation] else {
         return false
       }
-      return (search.rows ?? 0) * table.share > Self.fewRows
+      return (search.rows ?? 0) * table.share > TableLookup.fewRows
     }.map(\.relation)
   }
 
@@ -187,7 +184,7 @@ struct NestedLoops {
   mutating func pagePartners(isExistence: Bool) -> Bool {
     guard case let tables = multiplyingTables, !tables.isEmpty,
       isStart(order[0]) || searches.contains(where: { $0.relation == order[0] })
-        || self.tables[order[0]]?.table.estimates.rows ?? 0 <= Self.fewRows,
+        || self.tables[order[0]]?.table.estimates.rows ?? 0 <= TableLookup.fewRows,
       Paging.admits(query, select, rewriter.rangeTable),
       QueryWalker.outerRelations(of: query, rewriter.rangeTable).isEmpty
     else { return false }
@@ -273,7 +270,7 @@ struct NestedLoops {
   /// Whether values of other relations could not make it much cheaper.
   private func isStart(_ id: Int) -> Bool {
     guard let table = filtered[id] else { return true }
-    return table.access == .unique || table.estimates.isAnalyzed && table.searchedRows ?? .infinity <= Self.fewRows
+    return table.access == .unique || table.estimates.isAnalyzed && table.searchedRows ?? .infinity <= TableLookup.fewRows
   }
 
   /// The least is the best table to begin with.
@@ -282,7 +279,7 @@ struct NestedLoops {
     if let rows = table.searchedRows { return (0, rows) }
     if id == pagedTable { return (1, 0) }
     let readsAll = query.limit == nil && !stopsEarly && pagedTable == nil
-    if readsAll, table.estimates.isAnalyzed, table.estimates.rows <= Self.fewRows { return (0, table.estimates.rows) }
+    if readsAll, table.estimates.isAnalyzed, table.estimates.rows <= TableLookup.fewRows { return (0, table.estimates.rows) }
     let sorted =
       query.orderBy.first?.expression ?? select.groupBy.first
       ?? (Paging.resultOrder(query, select).isEmpty ? select.rowOrder.first?.expression : nil)
@@ -320,7 +317,7 @@ struct NestedLoops {
     else { return nil }
     var found = search(id, without: Set(order).subtracting(earlier), first: FirstRows(paging, of: id, for: query))
     if isAssumedLarge { found?.rows = .infinity }
-    return found?.rows ?? .infinity > Self.fewRows ? found : nil
+    return found?.rows ?? .infinity > TableLookup.fewRows ? found : nil
   }
 
   private func hasLimit(_ id: Int) -> Bool {

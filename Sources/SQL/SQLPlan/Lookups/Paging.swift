@@ -62,7 +62,7 @@ struct Paging {
     if select.isGrouped {
       // Shards should aggregate large groups themselves.
       let groups = keys.compactMap { estimates.column($0.expression) }.map(estimates.distinctValues).reduce(1, *)
-      let areSmall = hasOneRowPerGroup || estimates.rows <= groups * (estimates.isAnalyzed ? NestedLoops.fewRows : 1)
+      let areSmall = hasOneRowPerGroup || estimates.rows <= groups * (estimates.isAnalyzed ? TableLookup.fewRows : 1)
       guard let first = keys.first, case let isIndexed = table.isIndexed(first.expression),
         areSmall
           ? select.having == nil || isIndexed
@@ -156,22 +156,7 @@ struct Paging {
   }
 }
 
-extension SortKey {
-  /// Whether it is a column of one of these relations, by which the rows of tablets can be merged.
-  func isMergedColumn(of relations: some Sequence<Int>) -> Bool {
-    if case .column(let id, _, _) = expression { relations.contains(id) && type.isMergedAsStored } else { false }
-  }
-}
-
-extension TypedExpression {
-  /// The window functions of its own query.
-  var windows: [WindowCall] { if case .window(let call) = self { [call] } else { children.flatMap(\.windows) } }
-}
-
 extension TypedExpression.WindowCall {
-  /// The order into which SQLite brings its rows.
-  var sortKeys: [SortKey] { partitionBy.map(SortKey.init(ascending:)) + orderBy }
-
   /// Whether it keeps this order of its rows, and a page may end between two peers.
   fileprivate func followsRows(by order: [SortKey], _ query: Query, _ select: Select) -> Bool {
     let countsRows =

@@ -84,7 +84,7 @@ struct SkippedTables {
     return call.signature.name == "=" && call.arguments.first == call.arguments.last
   }
 
-  private func isSearched(_ id: Int) -> Bool { searchedRows(id) ?? .infinity <= NestedLoops.fewRows }
+  private func isSearched(_ id: Int) -> Bool { searchedRows(id) ?? .infinity <= TableLookup.fewRows }
 
   private func searchedRows(_ id: Int) -> Double? {
     predicates[id].flatMap { rewriter.pathPlanner.filtered(id, by: $0, rewriter.rangeTable)?.searchedRows }

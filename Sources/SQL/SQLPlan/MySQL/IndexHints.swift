@@ -37,13 +37,3 @@ struct IndexHints {
     isForced = hints.contains { $0.kind == .force }
   }
 }
-
-extension Analyzer {
-  /// Gives an entry of the range table the hints that follow its name.
-  func applyHints(of name: RelationName, to id: Int) throws(SQLError) {
-    guard !name.indexHints.isEmpty, case .table(let table) = rangeTable[id].source, table.partition == nil else {
-      return
-    }
-    rangeTable.setHints(try IndexHints(name.indexHints, of: table, planner.image, isStored: context.depth > 0), of: id)
-  }
-}

@@ -233,13 +233,6 @@ extension Image {
   }
 }
 
-extension RequiredAccess {
-  /// Whether the statement assigns to the column with this attribute number.
-  package func updates(attribute: Int) -> Bool { columns[attribute]?.contains(.update) == true }
-
-  package func reads(attribute: Int) -> Bool { columns[attribute]?.contains(.select) == true }
-}
-
 extension Image {
   /// Whether a role may read `mysql.user` and the privileges of others: it needs SELECT on `*.*`.
   package func readsMySQLUsers(_ role: ObjectID) -> Bool {

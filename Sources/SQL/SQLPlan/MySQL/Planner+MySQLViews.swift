@@ -39,35 +39,11 @@ extension Planner {
     }
     return table
   }
-
-  /// Whether the view has a plain column, and each row comes from one row of a table, or of each table of an inner join.
-  package func isUpdatable(_ view: ViewDefinition, withOuterJoins: Bool = false) -> Bool {
-    guard let (analyzer, id) = expanded(view) else { return false }
-    func isUpdatable(_ id: Int) -> Bool {
-      guard let relation = analyzer.origins[id].oid.map(ObjectID.init(rawValue:)) else { return false }
-      guard image.views[relation] != nil else { return image.tables[relation] != nil }
-      guard let from = analyzer.query(ofRelation: id)?.mergeableSelect?.from else { return false }
-      return (withOuterJoins || from.allSatisfy(\.nullableRelations.isEmpty))
-        && from.flatMap(\.relations).contains(where: isUpdatable)
-    }
-    let values = analyzer.query(ofRelation: id)?.mergeableSelect?.targets ?? []
-    return values.contains { if case .column = $0 { true } else { false } } && isUpdatable(id)
-  }
-
-  /// nil if a table of the view is missing.
-  private func expanded(_ view: ViewDefinition) -> (Analyzer, entry: Int)? {
-    let analyzer = Analyzer(planner: checking, text: nil)
-    analyzer.rangeTable.notNullMode = .strict
-    guard let id = try? analyzer.addView(view, name: view.name, at: -1) else { return nil }
-    analyzer.origins[id].oid = view.id.rawValue
-    return (analyzer, id)
-  }
 }
 
 extension ViewDefinition {
   /// The collation of its literals.
   package var mysqlCollation: MySQLCollation { MySQLParser.collation(ofView: query) ?? .standard }
-  package var isTemptable: Bool { MySQLParser.isTemptable(view: query) }
   package var mysqlAlgorithm: String { isTemptable ? "TEMPTABLE" : "UNDEFINED" }
 }
 

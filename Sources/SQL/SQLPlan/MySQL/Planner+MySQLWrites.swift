@@ -135,3 +135,14 @@ extension Statement {
     }
   }
 }
+
+extension Planner {
+  /// Throws if one of the table's `RowDefaults` cannot be computed. Call it once the table has all its columns.
+  package func checkRowDefaults(of table: TableDefinition) throws(SQLError) {
+    let defaults = RowDefaults(table, Analyzer(planner: self, text: nil))
+    for index in defaults.columns { _ = try defaults.slot(of: index, given: Array(table.columns.indices)) }
+    guard defaults.analyzer.dependencies.called.isEmpty else {
+      throw defaults.unsupported("a stored function in a default that reads columns")
+    }
+  }
+}

@@ -57,15 +57,6 @@ struct RowDefaults: AnalyzerPart {
     return try value(of: index) { analyzer.requireReading([analyzer.scopeColumns(relation)[$0]])[0].expression }
   }
 
-  /// The same for a row of COPY or of a query, which has the `given` columns.
-  func slot(of index: Int, given: [Int]) throws(SQLError) -> InsertSlot {
-    let value = try value(of: index) { place in
-      given.firstIndex(of: place).map { .parameter($0 + 1, table.columns[place].type) }
-    }
-    guard let parameter = try analyzer.writes.rowParameter(value) else { throw unsupported("a subquery in a default") }
-    return .computed(parameter)
-  }
-
   /// Completes a row of VALUES. DEFAULT in its list sees only the values before it.
   ///
   /// - Parameter row: with placeholders for the omitted `columns`, and for those that have DEFAULT.
@@ -97,14 +88,5 @@ extension Planner {
       return false
     }
     return (try? StoredExpression(text, parse: parse).tree())?.isRowDefault == true
-  }
-
-  /// Throws if one of the table's `RowDefaults` cannot be computed. Call it once the table has all its columns.
-  package func checkRowDefaults(of table: TableDefinition) throws(SQLError) {
-    let defaults = RowDefaults(table, Analyzer(planner: self, text: nil))
-    for index in defaults.columns { _ = try defaults.slot(of: index, given: Array(table.columns.indices)) }
-    guard defaults.analyzer.dependencies.called.isEmpty else {
-      throw defaults.unsupported("a stored function in a default that reads columns")
-    }
   }
 }

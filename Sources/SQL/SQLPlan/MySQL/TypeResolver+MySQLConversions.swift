@@ -385,7 +385,6 @@ extension TypedExpression {
     default: nil
     }
   }
-  var isColumn: Bool { if case .column = self { true } else { false } }
   var isNullLiteral: Bool { literal == .null }
   var isRoutineCall: Bool { if case .call(let call) = self { call.isRoutine } else { false } }
 

@@ -33,8 +33,3 @@ extension FunctionSignature {
         : ["count", "min", "max", "lag", "lead", "first_value", "last_value", "nth_value"].contains(name)
   }
 }
-
-extension SQLType {
-  /// The type of columns that cannot have them.
-  package var withoutLargeValues: SQLType { self == .unsignedBigint ? .int8 : self }
-}

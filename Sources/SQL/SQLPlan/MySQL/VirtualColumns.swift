@@ -41,40 +41,7 @@ struct VirtualColumns: AnalyzerPart {
     return value.replacingColumns(of: stored.relation, Dictionary(uniqueKeysWithValues: read.map { ($0, field($0)) }))
   }
 
-  /// The other generated columns keep one value for all sessions. These checks refuse a row in which TIME_ROUND_FRACTIONAL would change it.
-  ///
-  /// - Parameter columns: limits the checks to these; nil: all.
-  func roundingChecks(of table: TableDefinition, columns: [Int]?) throws(SQLError) -> [ComputedCheck] {
-    guard !table.options.isEmpty, table.columns.contains(where: \.isGenerated), analyzer.mysqlSettings.roundsTimes
-    else { return [] }
-    var rounding = planner
-    rounding.session.mysql.weekMode = MySQLSettings().weekMode
-    let (stored, seen) = (TableExpressions(table, rounding), MySQLTable(table, planner.image))
-    func value(_ index: Int) throws(SQLError) -> TypedExpression? {
-      // The write itself reports a value that does not fit.
-      stored.analyzer.mysql = []
-      defer { stored.analyzer.mysql = nil }
-      return try stored.analyzer.writes.generatedValues(table, of: stored.relation).first { $0.column == index }?.value
-    }
-    let leaves = Set(planner.image.leaves(of: table.id).map(\.id))
-    var checks: [ComputedCheck] = []
-    for (index, column) in table.columns.enumerated() where column.isGenerated && columns?.contains(index) != false {
-      guard seen.declared(index)?.isVirtual == false || isIndexed(index, of: table), let standard = try value(index),
-        let rounded = try stored.analyzer.followingSession({ () throws(SQLError) in try value(index) }),
-        rounded != standard
-      else { continue }
-      let message =
-        "Rounding a time for the generated column '\(column.name)' is not supported. "
-        + "Round its source first, or remove TIME_ROUND_FRACTIONAL from sql_mode"
-      let test = typing.call(
-        "unrounded", [standard, rounded, .text(message)], .bool,
-        .inline("(CASE WHEN $1 IS $2 THEN 1 ELSE pg_raise('0A000', $3) END)"))
-      checks.append(ComputedCheck(name: column.name, condition: try stored.parameter(test), tables: leaves))
-    }
-    return checks
-  }
-
-  private func isIndexed(_ column: Int, of table: TableDefinition) -> Bool {
+  func isIndexed(_ column: Int, of table: TableDefinition) -> Bool {
     planner.image.indexes(of: table.id).contains { $0.parts.contains { $0.column == column + 1 } }
   }
 

@@ -41,30 +41,8 @@ extension WriteAnalyzer {
     return .constant(.null, column.type)
   }
 
-  /// The replacements for the NULLs that the BEFORE triggers of an event leave in a row.
-  func nullReplacements(after event: Trigger.Kind, _ table: TableDefinition) throws(SQLError)
-    -> [RowwisePlan.NullReplacement]
-  {
-    guard let mode = mysql, event != .delete, hasBeforeTrigger(event, table) else { return [] }
-    let seen = MySQLTable(table, planner.image)
-    var replacements: [RowwisePlan.NullReplacement] = []
-    for (index, column) in table.columns.enumerated() where column.needsValue {
-      let now = try currentTime(for: index, of: seen)
-      let isOmitted = event == .insert && analyzer.written.omittedColumns.contains(index)
-      guard now != nil || isOmitted || mode.replacesNull,
-        let value = try rowParameter(now ?? implicitDefault(index, seen))
-      else { continue }
-      let warns = isOmitted ? seen.declared(index)?.name != .enumeration : now == nil
-      let warning = isOmitted ? SQLError(noDefaultFor: column.name) : SQLError(nullIn: column.name)
-      let refusal = now == nil && !mode.replacesNull ? SQLError(nullIn: column.name) : nil
-      replacements.append(
-        .init(event: event, column: index, value: value, warning: warns ? warning : nil, refusal: refusal))
-    }
-    return replacements
-  }
-
   /// nil unless the column is a timestamp.
-  private func currentTime(for index: Int, of seen: MySQLTable) throws(SQLError) -> TypedExpression? {
+  func currentTime(for index: Int, of seen: MySQLTable) throws(SQLError) -> TypedExpression? {
     guard declared(index, of: seen)?.name == .timestamp else { return nil }
     return try typing.converted(typing.builtIn("statement_timestamp"), to: seen.table.columns[index].type)
   }
@@ -79,9 +57,9 @@ extension WriteAnalyzer {
 }
 
 extension MySQLMode {
-  fileprivate var replacesNull: Bool { isDisjoint(with: [.strict, .refusesNull]) }
+  var replacesNull: Bool { isDisjoint(with: [.strict, .refusesNull]) }
 }
 
 extension ColumnDefinition {
-  fileprivate var needsValue: Bool { isNotNull && sequenceID == nil && !isGenerated }
+  var needsValue: Bool { isNotNull && sequenceID == nil && !isGenerated }
 }

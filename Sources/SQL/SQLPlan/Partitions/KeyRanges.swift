@@ -95,7 +95,7 @@ struct KeyRanges: Sendable {
 
   /// Each row meets all conditions of at least one alternative.
   var alternatives: [[Condition]] = [[]]
-  var evaluate: Planner.Evaluate?
+  var evaluate: Evaluate?
 
   var hasPremises: Bool { alternatives.joined().contains { $0.premise != nil } }
 

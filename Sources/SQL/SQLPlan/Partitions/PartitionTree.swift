@@ -1,4 +1,5 @@
 import Metadata
+import SQLTree
 import SQLTypes
 import TabletSQL
 
@@ -173,10 +174,10 @@ package struct PartitionRouter: Sendable {
   package var tree: PartitionTree
   /// The partition that the statement names: rows must belong to it.
   package var onlyBelow: TableDefinition?
-  private let evaluate: Planner.Evaluate?
+  private let evaluate: Evaluate?
 
   /// - Parameter evaluate: computes keys that are expressions.
-  package init(tree: PartitionTree, onlyBelow: TableDefinition? = nil, evaluate: Planner.Evaluate? = nil) {
+  package init(tree: PartitionTree, onlyBelow: TableDefinition? = nil, evaluate: Evaluate? = nil) {
     (self.tree, self.onlyBelow, self.evaluate) = (tree, onlyBelow, evaluate)
   }
 
@@ -255,3 +256,6 @@ package struct PartitionRouter: Sendable {
     ).caused(by: .noPartition)
   }
 }
+
+/// Runs a query of SQLite over immutable functions, and returns its row.
+package typealias Evaluate = @Sendable (String, [StoredValue]) throws(SQLError) -> [StoredValue]

@@ -37,10 +37,3 @@ struct PartEffects {
       || !inserted.isDisjoint(with: failsOnConflict ? later.inserted : later.inserted.union(later.overwritten))
   }
 }
-
-extension AnalyzedStatement {
-  /// The tables of its locking clauses.
-  var lockedTables: [ObjectID] {
-    (subqueryLocks + [plan.source?.locks].compactMap(\.self)).flatMap(\.relations).map(\.tableID)
-  }
-}

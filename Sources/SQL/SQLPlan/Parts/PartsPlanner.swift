@@ -2,26 +2,6 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-/// A query or write that runs apart from the main plan of its statement. Later plans read its rows as a given relation.
-package struct StatementPart: Sendable {
-  /// The name of that relation.
-  package var name: String
-  /// For EXPLAIN.
-  var title: String
-  package var statement: AnalyzedStatement
-  /// Whether it runs after the main plan, which does not need its rows.
-  package var followsMain = false
-  /// For a query with SKIP LOCKED: whether the statement updates and deletes only rows that it has locked.
-  var locksAllTargets = false
-}
-
-/// A use of the order in which a statement's parts are written, where PostgreSQL's order may give another result.
-package enum WrittenOrder: Sendable {
-  case inUse
-  /// The plan to run if PostgreSQL's order fails, as it does for an INSERT of a key that a later part deletes.
-  case fallback(AnalyzedStatement)
-}
-
 /// Plans a statement that has INSERT, UPDATE, DELETE or a locking query in WITH, as parts and a main plan.
 ///
 /// All parts must see the rows from before the statement. So queries that need no rows of a write come first, and `EarlierRows`
@@ -259,42 +239,6 @@ extension Statement {
 
   /// Whether WITH contains an INSERT, UPDATE, DELETE or a query that locks rows.
   var hasParts: Bool { with?.tables.contains(where: \.isPart) == true }
-
-  /// Whether WITH contains an INSERT, UPDATE or DELETE.
-  package var writesInWith: Bool { with?.tables.contains { $0.statement.writtenRelation != nil } == true }
-
-  var with: WithClause? {
-    get {
-      switch self {
-      case .select(let statement): statement.with
-      case .insert(let statement): statement.with
-      case .update(let statement): statement.with
-      case .delete(let statement): statement.with
-      case .merge(let statement): statement.with
-      default: nil
-      }
-    }
-    set {
-      switch self {
-      case .select(var statement):
-        statement.with = newValue
-        self = .select(statement)
-      case .insert(var statement):
-        statement.with = newValue
-        self = .insert(statement)
-      case .update(var statement):
-        statement.with = newValue
-        self = .update(statement)
-      case .delete(var statement):
-        statement.with = newValue
-        self = .delete(statement)
-      case .merge(var statement):
-        statement.with = newValue
-        self = .merge(statement)
-      default: break
-      }
-    }
-  }
 }
 
 extension SelectStatement {

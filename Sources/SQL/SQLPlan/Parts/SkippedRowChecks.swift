@@ -7,15 +7,5 @@ import SQLTypes
 package struct SkippedRowChecks: Sendable {
   package let generated: [ComputedValues.Generated]
   /// The CHECK constraints of the table and its partitions, by their texts. $1, $2 … stand for the columns.
-  package private(set) var conditions: [ExactText: PlanParameter] = [:]
-
-  init(_ table: TableDefinition, assigned: [Int], _ analyzer: Analyzer) throws(SQLError) {
-    generated = try ComputedValues.generated(from: assigned, of: table, analyzer)
-    let stored = TableExpressions(table, analyzer.planner)
-    for check in ([table] + analyzer.planner.image.leaves(of: table.id)).flatMap(\.checks) {
-      guard case let text = ExactText(check.expression), conditions[text] == nil else { continue }
-      // Only a tablet can evaluate a check that reads a system column.
-      conditions[text] = try? stored.parameter(stored.analyze(check.expression))
-    }
-  }
+  package var conditions: [ExactText: PlanParameter] = [:]
 }

@@ -209,22 +209,3 @@ final class RowPlaces {
     rewriter.rangeTable.extend(id, with: added.map { .init(name: $0.name, type: $0.type) })
   }
 }
-
-extension Query {
-  fileprivate func appending(_ values: [TypedExpression], name: String = "", tableOID: UInt32 = 0) -> Query {
-    guard case .select(var select) = body else { return self }
-    select.targets += values
-    var query = with(select)
-    query.columns += values.map { Column(name: name, type: $0.type, tableOID: tableOID) }
-    return query
-  }
-
-  /// The columns that have these values. Missing ones are added.
-  mutating func places(adding values: [TypedExpression]) -> [Int] {
-    values.map { value in
-      if case .select(let select) = body, let place = select.targets.firstIndex(of: value) { return place }
-      self = appending([value])
-      return columns.count - 1
-    }
-  }
-}

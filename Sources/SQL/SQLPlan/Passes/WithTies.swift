@@ -172,9 +172,8 @@ struct TieBound: AnalyzerPart {
         for: key.by(key.expression.substituting(id, select.targets)),
         where: passed + (select.condition?.conjuncts ?? []))
     case .table(let table):
-      let indexed = IndexedTable(table, id, analyzer.rangeTable, planner)
-      let paths = TablePaths(indexed, where: conjuncts, reading: nil, analyzer.rangeTable)
-      return paths.paths(before: paths.partners, order: [key]).contains { $0.order != nil }
+      return planner.indexFacts.init(table, id, analyzer.rangeTable, planner)
+        .givesOrder(of: key, where: conjuncts, analyzer.rangeTable)
     default: return false
     }
   }

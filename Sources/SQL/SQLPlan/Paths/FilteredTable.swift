@@ -6,7 +6,7 @@ final class FilteredTable {
   let analysis: ConditionAnalysis
   let conjuncts: [TypedExpression]
   let conditions: [KeyCondition]
-  let evaluate: Planner.Evaluate?
+  let evaluate: Evaluate?
   /// Whether a unique key gives the only row. Nothing else is then worth a look.
   let findsOneRow: Bool
   /// Otherwise the search that reads the fewest rows, if there is any.

@@ -3,7 +3,7 @@ import SQLTypes
 import TabletSQL
 
 /// A table of the range table, with its B-trees as typed expressions over that entry.
-final class IndexedTable {
+final class IndexedTable: IndexFacts {
   struct Index {
     struct Key {
       var value: TypedExpression
@@ -49,7 +49,7 @@ final class IndexedTable {
   let hints: IndexHints?
 
   /// - Parameter withValues: also the indexes on an `IndexValue` that the statement reads. Such a table is not for paths.
-  init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner, withValues: Bool = false) {
+  init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner, withValues: Bool) {
     let image = planner.image
     let (all, leaves) = (image.indexes(of: table.id), image.leaves(of: table.id))
     (relation, estimates) = (id, TableEstimates(table, id, image))
@@ -109,6 +109,10 @@ final class IndexedTable {
       && leaves.allSatisfy { $0.id == table.id || image.indexes(of: $0.id).count == all.count }
   }
 
+  convenience init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner) {
+    self.init(table, id, rangeTable, planner, withValues: false)
+  }
+
   /// The `ctid` of a table without a primary key has its tablet's row number, by which SQLite finds the row.
   private static func rowNumbers(of id: Int, _ rangeTable: RangeTable) -> [Index] {
     guard let place = rangeTable[id].columns.firstIndex(where: { $0.name == RangeTable.rowColumn }) else { return [] }
@@ -124,7 +128,6 @@ final class IndexedTable {
     return estimates.isAnalyzed || path?.isUnique == true ? rows : rows / estimates.rows * Self.splitRows
   }
 
-  /// Whether the value is a key of an index that has all rows, which may then give its order.
   func isIndexed(_ value: TypedExpression) -> Bool {
     indexes.contains { $0.conjuncts.isEmpty && $0.keys.contains { $0.value.tests(toEqual: value)?.isEmpty == true } }
   }
@@ -143,7 +146,15 @@ final class IndexedTable {
   /// Whether an index with all rows begins with this key.
   func isSearched(by key: TypedExpression) -> Bool { !indexes(searchedBy: key).isEmpty }
 
-  /// Whether the condition bounds a key of an index by values that are the same for all rows, even if they are volatile.
+  func givesOrder(of key: SortKey, where conjuncts: [TypedExpression], _ rangeTable: RangeTable) -> Bool {
+    let paths = TablePaths(self, where: conjuncts, reading: nil, rangeTable)
+    return paths.paths(before: paths.partners, order: [key]).contains { $0.order != nil }
+  }
+
+  static func tablets(
+    of table: TableDefinition, _ id: Int, where conjuncts: [TypedExpression], _ rangeTable: RangeTable, _ planner: Planner
+  ) -> RelationAccess { RelationAccess(table, id, where: conjuncts, rangeTable, planner) }
+
   func isSearchable(by condition: TypedExpression, _ rangeTable: RangeTable) -> Bool {
     switch condition {
     case .and(let parts), .or(let parts): return parts.allSatisfy { isSearchable(by: $0, rangeTable) }

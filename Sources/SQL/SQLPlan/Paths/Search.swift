@@ -1,3 +1,4 @@
+import SQLTree
 import SQLTypes
 
 /// How a shard finds the rows of one SELECT's FROM and WHERE. With several plans, it probes them and takes the cheapest.
@@ -119,7 +120,7 @@ struct FlatJoin {
     guard inner.count > 1 else { return }
     // An index of any table may serve the value that a join passes on.
     let own = Set(select.from.flatMap(\.relations))
-    let derived = PredicateCollector.derived(conjuncts) { $0.relations.isDisjoint(with: own) && $0.isPushable }
+    let derived = Self.derived(conjuncts) { $0.relations.isDisjoint(with: own) && $0.isPushable }
     conjuncts += derived.filter { !conjuncts.contains($0) }.withoutRepeats
   }
 
@@ -147,5 +148,44 @@ struct FlatJoin {
   func node(_ order: [Int]) -> FromNode {
     let joined = FromNode(joining: leading + order + inner.filter { !order.contains($0) }, left: [:])
     return padded.reduce(joined) { .join(.left, $0, .relation($1.relation), condition: $1.condition) }
+  }
+}
+
+extension FlatJoin {
+  /// `a = b` and `a = 5` imply `b = 5`.
+  ///
+  /// - Parameter isValue: whether an expression is the same for all rows.
+  static func derived(_ conjuncts: [TypedExpression], isValue: (TypedExpression) -> Bool) -> [TypedExpression] {
+    var equalities: [(TypedExpression, TypedExpression)] = []
+    var constants: [(TypedExpression, TypedExpression.Call, Int)] = []
+    for case .call(let call) in conjuncts where call.signature.name == "=" && call.arguments.count == 2 {
+      let (left, right) = (call.arguments[0], call.arguments[1])
+      guard left.type.base == right.type.base else { continue }
+      if case .column = left, isValue(right) {
+        constants.append((left, call, 0))
+      } else if case .column = right, isValue(left) {
+        constants.append((right, call, 1))
+      } else if case .column = left, case .column = right {
+        equalities.append((left, right))
+      }
+    }
+    var result: [TypedExpression] = []
+    for (column, call, place) in constants {
+      var known = [column]
+      var index = 0
+      while index < known.count {
+        for (left, right) in equalities {
+          if left == known[index], !known.contains(right) { known.append(right) }
+          if right == known[index], !known.contains(left) { known.append(left) }
+        }
+        index += 1
+      }
+      for other in known.dropFirst() {
+        var copy = call
+        copy.arguments[place] = other
+        result.append(.call(copy))
+      }
+    }
+    return result
   }
 }

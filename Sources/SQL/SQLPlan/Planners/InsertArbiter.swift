@@ -32,36 +32,3 @@ package struct InsertArbiter {
     }
   }
 }
-
-extension WriteAnalyzer {
-  /// The key of an upsert of several rows.
-  ///
-  /// - Parameter values: what DO UPDATE assigns, over the relations `id` and `excluded`.
-  /// - Throws: 0A000 if an update may change the key; the statement then runs row by row.
-  func arbiterKey(
-    _ index: IndexDefinition, _ table: TableDefinition, id: Int, excluded: Int,
-    values: [(column: Int, value: TypedExpression)], isConditional: Bool
-  ) throws(SQLError) -> InsertArbiter.Key {
-    let (parts, condition) = try key(of: index, table, id: id)
-    let assigned = Dictionary(uniqueKeysWithValues: values.map { ($0.column, $0.value.unwrapped) })
-    for part in parts + [condition].compactMap({ $0 }) {
-      // The part keeps its value if all that it reads is the existing row's, or all is the proposed row's.
-      var sources: Set<Int?> = []
-      part.visit { read in
-        guard case .column(id, let index, _) = read else { return }
-        if case .column(let relation, index, _) = assigned[index] ?? read {
-          sources.insert(relation)
-        } else {
-          sources.insert(nil)
-        }
-      }
-      guard sources.isSubset(of: [id]) || sources == [excluded] else {
-        throw unsupported("ON CONFLICT of several rows that changes the key of index \"\(index.name)\"")
-      }
-    }
-    let proposed = table.columns.indices.map { TypedExpression.parameter($0 + 1, column($0, of: id).type) }
-    return InsertArbiter.Key(
-      parts: try keyParameters(parts, condition, id: id, row: proposed), types: parts.map(\.type),
-      isConditional: isConditional)
-  }
-}

@@ -48,11 +48,3 @@ extension InsertPlanner {
     return Select(targets: targets, from: joined + [.relation(list)])
   }
 }
-
-extension SelectStatement {
-  /// The rows of a VALUES list without further clauses.
-  var plainValues: [[Expression]]? {
-    guard case .values(let rows) = body, with == nil, orderBy.isEmpty, limit == nil, offset == nil else { return nil }
-    return rows
-  }
-}

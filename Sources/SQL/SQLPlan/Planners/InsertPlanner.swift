@@ -417,7 +417,7 @@ struct InsertPlanner {
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .written(0)],
       firstParameter: rowWidth + (numbersRows ? 2 : 1))
-    let names = table.columns.map { SQLText(name: $0.name) } + computed.indexColumns
+    let names = (table.columns.map(\.name) + computed.indexColumns).map { SQLText(name: $0) }
     var places: [SQLText] = table.columns.enumerated().map { index, column in
       guard fittedAtTablet.indexes.contains(index), let function = analyzer.catalog.modifierCoercion(of: column.type)
       else { return "\(parameter: index + 1)" }

@@ -22,18 +22,4 @@ extension Planner {
     planner.onlyChecks = true
     return planner
   }
-
-  /// Like `analyze`, but returns nil if the statement should be planned on a thread.
-  package func analyzeOnLoop(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
-    -> AnalyzedStatement?
-  {
-    let budget = LoopBudget()
-    var planner = self
-    planner.budget = budget
-    let result = Result { () throws(SQLError) in
-      try planner.analyze(statement, text: text, parameterTypes: parameterTypes)
-    }
-    // A trial within the analysis may have swallowed the budget's error.
-    return budget.isSpent ? nil : try result.get()
-  }
 }

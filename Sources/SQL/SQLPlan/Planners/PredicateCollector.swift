@@ -64,7 +64,7 @@ struct PredicateCollector {
   private mutating func collect(_ select: Select) {
     var inner = select.condition?.conjuncts ?? []
     for node in select.from { collect(node, isInner: true, &inner) }
-    filter(select.from, by: inner + Self.derived(inner) { $0.planParameter != nil })
+    filter(select.from, by: inner + FlatJoin.derived(inner) { $0.planParameter != nil })
   }
 
   private mutating func filter(_ from: [FromNode], by conjuncts: [TypedExpression]) {
@@ -230,43 +230,6 @@ struct PredicateCollector {
     default: return
     }
   }
-
-  /// `a = b` and `a = 5` imply `b = 5`.
-  ///
-  /// - Parameter isValue: whether an expression is the same for all rows.
-  static func derived(_ conjuncts: [TypedExpression], isValue: (TypedExpression) -> Bool) -> [TypedExpression] {
-    var equalities: [(TypedExpression, TypedExpression)] = []
-    var constants: [(TypedExpression, TypedExpression.Call, Int)] = []
-    for case .call(let call) in conjuncts where call.signature.name == "=" && call.arguments.count == 2 {
-      let (left, right) = (call.arguments[0], call.arguments[1])
-      guard left.type.base == right.type.base else { continue }
-      if case .column = left, isValue(right) {
-        constants.append((left, call, 0))
-      } else if case .column = right, isValue(left) {
-        constants.append((right, call, 1))
-      } else if case .column = left, case .column = right {
-        equalities.append((left, right))
-      }
-    }
-    var result: [TypedExpression] = []
-    for (column, call, place) in constants {
-      var known = [column]
-      var index = 0
-      while index < known.count {
-        for (left, right) in equalities {
-          if left == known[index], !known.contains(right) { known.append(right) }
-          if right == known[index], !known.contains(left) { known.append(left) }
-        }
-        index += 1
-      }
-      for other in known.dropFirst() {
-        var copy = call
-        copy.arguments[place] = other
-        result.append(.call(copy))
-      }
-    }
-    return result
-  }
 }
 
 extension Query {
@@ -285,10 +248,4 @@ extension Query {
     }
     return shared
   }
-}
-
-extension [FromNode] {
-  /// Relations that a condition may filter. Excludes those of an outer query: a condition in a subquery does not
-  /// restrict their rows.
-  var filterable: Set<Int> { Set(flatMap(\.relations)).subtracting(flatMap(\.nullableRelations)) }
 }

@@ -19,21 +19,6 @@ extension SQLTemplate {
     if uses == 1 { setKeyParameters(fixed, of: table, on: tablets, image) }
   }
 
-  /// Notes that a write reads only one row, if parameters give its whole primary key.
-  ///
-  /// - Parameter parameter: the number of the parameter that a column, from 0, equals.
-  mutating func findWrittenKey(
-    of table: TableDefinition, on tablets: [TabletTarget], _ image: Image, parameter: (Int) -> Int?
-  ) {
-    var fixed: [Int: Int] = [:]
-    for part in image.rowKey(of: table.id)?.parts ?? [] {
-      guard let number = parameter(part.column - 1), table.columns[part.column - 1].type.isEqualOnlyToItself
-      else { return }
-      fixed[part.column - 1] = number
-    }
-    setKeyParameters(fixed, of: table, on: tablets, image)
-  }
-
   /// The columns, from 0, that must have the same bytes as a parameter, each with that parameter's number.
   func columns(of relation: Int, fixedBy condition: TypedExpression?) -> [Int: Int] {
     var fixed: [Int: Int] = [:]
@@ -49,20 +34,5 @@ extension SQLTemplate {
       }
     }
     return fixed
-  }
-
-  private mutating func setKeyParameters(
-    _ fixed: [Int: Int], of table: TableDefinition, on tablets: [TabletTarget], _ image: Image
-  ) {
-    let names = TabletSchema.columnNames(table)
-    let numbers = names.map { name in fixed.first { table.columns[$0.key].name == name }?.value ?? 0 }
-    // A partition may store its columns in other places.
-    guard let last = numbers.lastIndex(where: { $0 > 0 }),
-      tablets.allSatisfy({
-        $0.tableID == table.id
-          || image.rowKey(of: $0.tableID) != nil && image.tables[$0.tableID].map(TabletSchema.columnNames) == names
-      })
-    else { return }
-    keyParameters = Array(numbers[...last])
   }
 }

@@ -160,3 +160,15 @@ extension InsertPlan {
     }
   }
 }
+
+extension MergeKey {
+  init(column: Int, type: SQLType, isDescending: Bool, nullsFirst: Bool) {
+    let named: [String?: KeyOrder.Comparison] = [
+      "PG_NUMERIC": .numeric, "PG_CITEXT": .lowercase, "NOCASE": .lowercaseASCII,
+    ]
+    self.init(
+      column: column, isDescending: isDescending, nullsFirst: nullsFirst,
+      comparison: named[type.sqliteCollation] ?? type.folding.map { .folded($0) }
+        ?? (type.keepsBlanks ? .trimmed : .stored))
+  }
+}

@@ -44,14 +44,14 @@ package final class EntryLayout: Sendable, Hashable {
   }
 
   /// For each of `indexes`, the entries of new rows; nil if only the shard's report can tell, or an expression fails.
-  package func entries(ofRows rows: [[StoredValue]], _ evaluate: Planner.Evaluate) -> [[[StoredValue]]]? {
+  package func entries(ofRows rows: [[StoredValue]], _ evaluate: Evaluate) -> [[[StoredValue]]]? {
     guard !needsTablet else { return nil }
     let all = indexes.indices.compactMap { entries(in: $0, ofRows: rows, evaluate) }
     return all.count == indexes.count ? all : nil
   }
 
   /// The same for one index. An entry gets the address of no row.
-  package func entries(in index: Int, ofRows rows: [[StoredValue]], _ evaluate: Planner.Evaluate) -> [[StoredValue]]? {
+  package func entries(in index: Int, ofRows rows: [[StoredValue]], _ evaluate: Evaluate) -> [[StoredValue]]? {
     let inputs = places[index].map { columns[$0] }
     guard !inputs.contains(-1) else { return nil }
     return try? rows.compactMap { row in
@@ -63,7 +63,7 @@ package final class EntryLayout: Sendable, Hashable {
   ///
   /// - Parameter changes: the old values of `columns`, then the new ones. Without a row, all are NULL. If it `needsTablet`,
   ///   the id of the row's tablet follows.
-  package func difference(in index: Int, after changes: [ArraySlice<StoredValue>], _ evaluate: Planner.Evaluate)
+  package func difference(in index: Int, after changes: [ArraySlice<StoredValue>], _ evaluate: Evaluate)
     throws(SQLError) -> (
       removed: [[StoredValue]], added: [[StoredValue]]
     )

@@ -31,11 +31,6 @@ extension Image {
   /// Whether the index is older than `FeatureLevel.exactValues`, so that its rows may already have equal values.
   package func isFormerKey(_ index: IndexDefinition) -> Bool { isFormer(index.id, listedIn: "sql.former_keys") }
 
-  /// Whether the object is older than `FeatureLevel.exactValues`.
-  func isFormer(_ id: ObjectID, listedIn setting: String) -> Bool {
-    featureLevel < FeatureLevel.exactValues || isListed(id, in: setting)
-  }
-
   /// The index that has all keys equal to those of this one. Two spellings of a partition key may lead to different partitions.
   package func indexOfEqualKeys(_ index: IndexDefinition) -> IndexDefinition {
     guard index.parentID != nil, comparesByValue(index) else { return index }

@@ -484,7 +484,7 @@ package struct RowLocks: Sendable {
     /// Sorts the query's rows by that key.
     package var keyOrder: [MergeKey] {
       zip(keyTypes, keyColumns).map {
-        MergeKey(SortKey(expression: .constant(.null, $0), isDescending: false, nullsFirst: true), column: $1)
+        MergeKey(column: $1, type: $0, isDescending: false, nullsFirst: true)
       }
     }
 

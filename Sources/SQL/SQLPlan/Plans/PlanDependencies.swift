@@ -206,3 +206,19 @@ package struct PlanDependencies: Sendable, Hashable {
       && names.allSatisfy { image.relationNames[$0.key] == $0.value }
   }
 }
+
+/// What decides which policies hold for a role.
+package struct RoleStanding: Sendable, Hashable {
+  var roles: Set<ObjectID>
+  package var bypasses: Bool
+
+  package init(_ role: ObjectID, _ image: Image) {
+    roles = Set(image.inheritedRoles(of: role))
+    bypasses =
+      image.roles[role]?.isSuperuser == true || image.properties(of: role).contains(.role(.bypassesRowSecurity))
+  }
+
+  package func isBound(by table: TableDefinition, _ image: Image) -> Bool {
+    !bypasses && (!roles.contains(table.ownerID) || image.properties(of: table.id).contains(.rowSecurity(.forced)))
+  }
+}

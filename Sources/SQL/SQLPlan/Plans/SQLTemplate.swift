@@ -111,3 +111,35 @@ package enum IndexName: Sendable, Hashable {
     }
   }
 }
+
+extension SQLTemplate {
+  /// Notes that a write reads only one row, if parameters give its whole primary key.
+  ///
+  /// - Parameter parameter: the number of the parameter that a column, from 0, equals.
+  mutating func findWrittenKey(
+    of table: TableDefinition, on tablets: [TabletTarget], _ image: Image, parameter: (Int) -> Int?
+  ) {
+    var fixed: [Int: Int] = [:]
+    for part in image.rowKey(of: table.id)?.parts ?? [] {
+      guard let number = parameter(part.column - 1), table.columns[part.column - 1].type.isEqualOnlyToItself
+      else { return }
+      fixed[part.column - 1] = number
+    }
+    setKeyParameters(fixed, of: table, on: tablets, image)
+  }
+
+  mutating func setKeyParameters(
+    _ fixed: [Int: Int], of table: TableDefinition, on tablets: [TabletTarget], _ image: Image
+  ) {
+    let names = TabletSchema.columnNames(table)
+    let numbers = names.map { name in fixed.first { table.columns[$0.key].name == name }?.value ?? 0 }
+    // A partition may store its columns in other places.
+    guard let last = numbers.lastIndex(where: { $0 > 0 }),
+      tablets.allSatisfy({
+        $0.tableID == table.id
+          || image.rowKey(of: $0.tableID) != nil && image.tables[$0.tableID].map(TabletSchema.columnNames) == names
+      })
+    else { return }
+    keyParameters = Array(numbers[...last])
+  }
+}

@@ -43,12 +43,6 @@ struct RoutineCall {
   }
 }
 
-extension TypedExpression.Call {
-  var isRoutine: Bool {
-    if case .inline(let text) = signature.implementation { text.hasPrefix("pg_routine(") } else { false }
-  }
-}
-
 extension TypedExpression {
   var callsRoutine: Bool { contains { if case .call(let call) = $0 { call.isRoutine } else { false } } }
 }

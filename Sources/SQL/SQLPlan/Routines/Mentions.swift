@@ -107,3 +107,8 @@ extension Attachment {
     }
   }
 }
+
+extension FunctionDefinition {
+  /// VOLATILE functions do not count: `Interpreter.maySee` judges them.
+  var readsSettings: Bool { volatility != .volatile && body.lowercased().contains("current_setting") }
+}

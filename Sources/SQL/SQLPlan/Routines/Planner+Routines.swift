@@ -105,68 +105,6 @@ extension Planner {
     }
   }
 
-  /// The type of a parameter, result or variable, as a function's definition has it.
-  package func routineType(_ name: TypeName, text: String? = nil) throws(SQLError) -> SQLType {
-    let analyzer = Analyzer(planner: self, text: text)
-    let words = name.name.dropLast(name.isOfColumn ? 1 : 0)
-    if !name.isOfColumn, let type = SQLType.named(words.last ?? ""), type.category == .pseudo, name.arrayDimensions == 0
-    {
-      return type
-    }
-    let relation = RelationName(schema: words.dropLast().last, name: words.last ?? "", location: name.location)
-    guard name.isOfColumn || SQLType.named(relation.name) == nil,
-      case .relation(let found)? = try analyzer.findRelation(relation), let row = image.rowType(of: found.id)
-    else {
-      if name.isOfColumn { throw analyzer.noRelation(relation) }
-      return try analyzer.typing.type(name)
-    }
-    guard name.isOfColumn else {
-      return (name.arrayDimensions > 0 ? SQLType.recordArray : .record).with(
-        modifier: Int32(clamping: found.id.rawValue))
-    }
-    guard let column = row.composite?.attributes.first(where: { $0.name == name.name.last }) else {
-      throw SQLError.missingColumn(name.name.last ?? "", of: relation.name)
-    }
-    return column.type
-  }
-
-  package func routine(_ reference: RoutineStatement.Reference) throws(SQLError) -> FunctionDefinition {
-    let types = try reference.types?.map { (type) throws(SQLError) in try routineType(type) }
-    func fits(_ arguments: [FunctionDefinition.Argument], _ level: UInt32) -> Bool {
-      types?.elementsEqual(arguments) {
-        ($0.oid == $1.type.oid || level < StoredGeneration.transactionIDs && $0.withoutXid8.oid == $1.type.oid)
-          && $0.rowRelation == $1.type.rowRelation
-      } ?? true
-    }
-    let analyzer = Analyzer(planner: self, text: nil)
-    let stored =
-      reference.name.dropLast() + [
-        (reference.kind == "collation" ? FunctionDefinition.collationPrefix : "") + (reference.name.last ?? "")
-      ]
-    let found = (reference.kind == "cast" ? analyzer.casts : analyzer.expressions.routines(named: Array(stored))).filter
-    {
-      fits($0.inputs, $0.level) || $0.isProcedure && fits($0.arguments, $0.level)
-    }
-    let name =
-      reference.name.joined(separator: ".") + (types.map { "(\($0.map(\.displayName).joined(separator: ", ")))" } ?? "")
-    guard let function = found.first else {
-      let state: SQLState = ["cast", "collation"].contains(reference.kind) ? .undefinedObject : .undefinedFunction
-      throw SQLError(state, "\(reference.kind) \(name) does not exist")
-    }
-    guard found.count == 1 else {
-      throw SQLError(
-        .ambiguousFunction, "\(reference.kind) name \"\(name)\" is not unique", hint: "Add the types of its arguments.")
-    }
-    guard
-      ["routine", function.traits["kind"] ?? "function"].contains(reference.kind)
-        || function.isMySQL && reference.kind == (function.isProcedure ? "procedure" : "function")
-        || function.isAggregate && reference.kind == "function"
-    else {
-      throw SQLError(.wrongObjectType, "\(name) is not a \(reference.kind)")
-    }
-    return function
-  }
-
   /// The arguments of CALL that take the procedure's results.
   package func outputs(of call: FunctionCall) throws(SQLError) -> [Expression?] {
     guard
@@ -188,40 +126,6 @@ extension Planner {
       .invalidFunctionDefinition, "return type mismatch in function declared to return \(result.displayName)",
       detail: "Its last statement returns (\(columns.map(\.displayName).joined(separator: ", "))).")
   }
-
-  /// Checks the condition of a policy, or of a trigger's WHEN, and returns it as the catalog keeps it, with what it needs.
-  ///
-  /// - Parameters:
-  ///   - rows: the names by which it may know rows of the table.
-  ///   - isValue: it may have any type, but no subquery, as in a statistics object.
-  package func condition(_ text: String, on table: TableDefinition, rows: [String], isValue: Bool = false)
-    throws(SQLError) -> (
-      text: String, columns: [String], dependencies: [ObjectID]
-    )
-  {
-    guard !text.isEmpty else { return ("", [], []) }
-    let text = try resolvingLiterals(inExpression: text, on: table, rows: rows)
-    let (analyzer, scope) = (Analyzer(planner: self, text: nil, notesNames: true), Scope(parent: nil))
-    analyzer.clause = .whereClause
-    let own = rows.map { analyzer.writes.addWritten(table, alias: $0, scope) }
-    let value = try analyzer.expressions.analyze(analyzer.parseExpression(text), scope)
-    if !isValue {
-      _ = try analyzer.typing.coerceToBoolean(value, clause: "the condition", at: -1)
-    } else if value.contains({ if case .subquery = $0 { true } else { false } }) {
-      throw SQLError(.featureNotSupported, "cannot use subquery in statistics expression")
-    }
-    guard analyzer.parameterTypes.isEmpty else { throw SQLError(.undefinedParameter, "there is no parameter $1") }
-    let read = StoredReferences(analyzer: analyzer, statement: StoredExpression.prefix + text, ownRows: own)
-      .ownAttributes
-    let columns = table.columns.indices.filter { read.contains(table.attributeNumber(ofColumn: $0 + 1)) }.map {
-      table.columns[$0].name
-    }
-    return (
-      String(try replacingNames(in: "SELECT " + text, analyzer, qualifiedName).dropFirst("SELECT ".count)),
-      columns,
-      analyzer.dependencies.called.union(analyzer.names.relations.map(\.id)).sorted()
-    )
-  }
 }
 
 extension Analyzer {
@@ -242,21 +146,5 @@ extension Analyzer {
         source: .setFunction(expressions.rows(of: routine))))
     let fields = typing.columns(of: writes.column(0, of: id)) ?? scopeColumns(id)
     return Query(Select(targets: fields.map(\.expression), from: [.relation(id)]), names: fields.map(\.name))
-  }
-}
-
-extension Query {
-  init(_ select: Select, names: [String]? = nil) {
-    self.init(
-      body: .select(select),
-      columns: select.targets.enumerated().map { Column(name: names?[$0] ?? "c\($0 + 1)", type: $1.type) },
-      outputRelation: -1)
-  }
-
-  /// SQLite computes such a subquery by itself: it neither repeats its expressions nor mixes its conditions with others.
-  var fenced: Query {
-    var query = self
-    query.offset = offset ?? .constant(.integer(0), .int8)
-    return query
   }
 }

@@ -72,3 +72,11 @@ package enum RuleRows {
     return (.relation(id), items)
   }
 }
+
+extension SelectStatement {
+  /// The rows of a VALUES list without further clauses.
+  var plainValues: [[Expression]]? {
+    guard case .values(let rows) = body, with == nil, orderBy.isEmpty, limit == nil, offset == nil else { return nil }
+    return rows
+  }
+}

@@ -7,7 +7,7 @@ final class ScanCondition {
   let analyzer: Analyzer
   let table: TableDefinition
   let relation: Int
-  private(set) lazy var indexed = IndexedTable(table, relation, analyzer.rangeTable, analyzer.planner)
+  private(set) lazy var indexed: any IndexFacts = analyzer.planner.indexFacts.init(table, relation, analyzer.rangeTable, analyzer.planner)
 
   init(analyzer: Analyzer, table: TableDefinition, relation: Int) {
     (self.analyzer, self.table, self.relation) = (analyzer, table, relation)

@@ -40,54 +40,10 @@ extension SQLType {
 
 extension Planner {
   /// Options that only make PostgreSQL faster.
-  private static let hints: Set<String> = [
+  static let hints: Set<String> = [
     "sspace", "combinefunc", "serialfunc", "deserialfunc", "msfunc", "minvfunc", "mstype", "msspace", "mfinalfunc",
     "mfinalfunc_extra", "mfinalfunc_modify", "minitcond", "finalfunc_modify", "sortop", "parallel", "basetype",
   ]
-
-  /// Gives an aggregate its parameters, result and body.
-  package func define(aggregate: inout FunctionDefinition, _ definition: RoutineStatement.Definition, text: String)
-    throws(SQLError)
-  {
-    let options = Dictionary(definition.options.map { ($0.name.lowercased(), $0.value) }) { $1 }
-    if let name = options.keys.filter({ !Self.hints.contains($0) && !["sfunc", "finalfunc", "initcond"].contains($0) })
-      .min()
-    {
-      throw SQLError(.featureNotSupported, "the option \(name.uppercased()) of aggregates is not supported")
-    }
-    guard definition.result != nil, let sfunc = options["sfunc"] else {
-      throw SQLError(
-        .invalidFunctionDefinition, "aggregate \(definition.result == nil ? "stype" : "sfunc") must be specified")
-    }
-    aggregate.traits["language"] = "plpgsql"
-    try sign(&aggregate, definition, text: text)
-    guard let state = aggregate.result, state.rowRelation == nil, state.isPolymorphic || state.category != .pseudo,
-      aggregate.arguments.allSatisfy({ $0.mode == .in })
-    else {
-      throw SQLError(.featureNotSupported, "aggregates with VARIADIC, or with a state of this type, are not supported")
-    }
-    let step = try helper(sfunc, [state] + aggregate.arguments.map(\.type))
-    let final = try options["finalfunc"].map { (name) throws(SQLError) in try helper(name, [state]) }
-    let only = aggregate.arguments.count == 1 ? image.resolved(aggregate.arguments[0].type).withoutDomain : .record
-    let isPlain = only.category != .pseudo && !only.isArray && only.composite == nil
-    aggregate.traits["elements"] = isPlain ? nil : "records"
-    (aggregate.traits["sfunc"], aggregate.traits["finalfunc"]) = (step.reference, final?.reference)
-    (aggregate.traits["stype"], aggregate.traits["initcond"]) = ("\(state.oid)", options["initcond"]?.text)
-    (aggregate.result, aggregate.volatility) = (final?.result ?? state, .immutable)
-    let values = isPlain ? ["item"] : aggregate.arguments.indices.map { "item.f\($0 + 1)" }
-    var loop = "state := \(step.name)(\((["state"] + values).joined(separator: ", ")));"
-    if step.isStrict, let first = values.first {
-      if options["initcond"] == nil {
-        loop = "IF has_begun THEN \(loop) ELSE state := \(first); has_begun := true; END IF;"
-      }
-      loop = "CONTINUE WHEN pg_catalog.num_nulls(\(values.joined(separator: ", "))) > 0; " + loop
-    }
-    aggregate.body = """
-      DECLARE \(isPlain ? "" : "item record; ")has_begun boolean := false;
-      BEGIN IF items IS NOT NULL THEN FOREACH item IN ARRAY items LOOP \(loop) END LOOP; END IF;
-      RETURN \(final.map { "\($0.name)(state)" } ?? "state"); END
-      """
-  }
 
   /// The state or final function for arguments of these types.
   func helper(_ option: DefinitionOption.Value, _ types: [SQLType]) throws(SQLError) -> (

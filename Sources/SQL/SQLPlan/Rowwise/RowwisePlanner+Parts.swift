@@ -285,7 +285,7 @@ extension RowwisePlanner {
         (column: index, value: try overNew.expression(generated[index] ?? row[index]))
       }
       var sets = UnvalidatedChecks.sets(values, of: table, analyzer.planner)
-      for (place, name) in computed.indexColumns.enumerated() {
+      for (place, name) in computed.indexColumns.map({ SQLText(name: $0) }).enumerated() {
         sets.append("\(name) = \(parameter: firstIndexValue + place)")
       }
       text = "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", ")

@@ -1,4 +1,5 @@
 import Metadata
+import SQLTree
 import SQLTypes
 
 // A volatile routine must see the rows that its statement has changed so far. So in a stepwise plan the search does not call it:
@@ -130,11 +131,6 @@ extension RowwisePlanner {
   }
 }
 
-extension FunctionDefinition {
-  /// VOLATILE functions do not count: `Interpreter.maySee` judges them.
-  var readsSettings: Bool { volatility != .volatile && body.lowercased().contains("current_setting") }
-}
-
 extension TypedExpression {
   /// The same with `current_setting` as a volatile call, which is not computed in advance for a shard.
   var rereadingSettings: TypedExpression {
@@ -147,8 +143,26 @@ extension TypedExpression {
       volatility: .volatile, implementation: call.signature.implementation)
     return .call(call)
   }
+}
 
-  var isVolatileRoutine: Bool {
-    if case .call(let call) = self { call.isRoutine && call.signature.volatility == .volatile } else { false }
+extension WriteAnalyzer {
+  /// Whether a write must go row by row, because of what it names.
+  func isRowwise(_ name: RelationName, _ events: Trigger.Kind) throws(SQLError) -> Bool {
+    guard case .relation(let relation)? = try analyzer.findRelation(name) else { return false }
+    guard case .table(let table) = relation else { return planner.image.views[relation.id] != nil }
+    let image = planner.image
+    for above in sequence(first: table, next: { $0.partition.flatMap { image.tables[$0.parentID] } }) {
+      analyzer.dependencies.attachments[above.id] = image.attachments[above.id] ?? []
+    }
+    if events.contains(.insert), try !ComputedValues(.all, of: table, analyzer).isEmpty { return true }
+    guard !image.attachments.isEmpty else { return false }
+    // An upsert may keep a reference to a missing table, which only the old row can tell.
+    if events.contains([.insert, .update]), !PostponedForeignKey.all(of: table.id, image).isEmpty { return true }
+    // A row that moves to another partition is deleted and inserted.
+    let events = table.partitioning != nil && events.contains(.update) ? events.union([.insert, .delete]) : events
+    return analyzer.policies(of: table) != nil
+      || ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger).contains {
+        $0.firing != "D" && !$0.kind.isDisjoint(with: events)
+      }
   }
 }

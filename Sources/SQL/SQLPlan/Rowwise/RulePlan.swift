@@ -54,10 +54,3 @@ extension Trigger {
   /// After DO, it makes a new rule a former one.
   package static let formerRuleMark = AttachmentStatement.Rule.eachRowMark
 }
-
-extension Image {
-  /// Whether the rule is from a version that ran it once for each row, or a copy of such a rule.
-  package func isFormerRule(_ id: ObjectID, _ rule: Trigger) -> Bool {
-    rule.kind.contains(.formerRule) || isFormer(id, listedIn: "sql.former_rules")
-  }
-}

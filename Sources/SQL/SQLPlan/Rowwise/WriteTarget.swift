@@ -1,4 +1,6 @@
 import Metadata
+import MySQLParser
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -39,26 +41,6 @@ struct WriteTarget {
 }
 
 extension WriteAnalyzer {
-  /// Whether a write must go row by row, because of what it names.
-  func isRowwise(_ name: RelationName, _ events: Trigger.Kind) throws(SQLError) -> Bool {
-    guard case .relation(let relation)? = try analyzer.findRelation(name) else { return false }
-    guard case .table(let table) = relation else { return planner.image.views[relation.id] != nil }
-    let image = planner.image
-    for above in sequence(first: table, next: { $0.partition.flatMap { image.tables[$0.parentID] } }) {
-      analyzer.dependencies.attachments[above.id] = image.attachments[above.id] ?? []
-    }
-    if events.contains(.insert), try !ComputedValues(.all, of: table, analyzer).isEmpty { return true }
-    guard !image.attachments.isEmpty else { return false }
-    // An upsert may keep a reference to a missing table, which only the old row can tell.
-    if events.contains([.insert, .update]), !PostponedForeignKey.all(of: table.id, image).isEmpty { return true }
-    // A row that moves to another partition is deleted and inserted.
-    let events = table.partitioning != nil && events.contains(.update) ? events.union([.insert, .delete]) : events
-    return analyzer.policies(of: table) != nil
-      || ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger).contains {
-        $0.firing != "D" && !$0.kind.isDisjoint(with: events)
-      }
-  }
-
   /// For statements that cannot change several tables.
   func refuseHeirs(of name: RelationName, _ event: Trigger.Kind, in statement: String) throws(SQLError) {
     guard event != .insert, try !heirs(of: name).isEmpty else { return }
@@ -222,7 +204,6 @@ extension WriteAnalyzer {
     guard event == .delete || target.places.contains(where: { $0 != nil }) else { throw refusal }
     return target
   }
-
 }
 
 extension SelectStatement {
@@ -232,5 +213,30 @@ extension SelectStatement {
       core.distinct == .no, core.groupBy.isEmpty, core.having == nil
     else { return nil }
     return core
+  }
+}
+
+extension Planner {
+  /// nil if a table of the view is missing.
+  func expanded(_ view: ViewDefinition) -> (Analyzer, entry: Int)? {
+    let analyzer = Analyzer(planner: checking, text: nil)
+    analyzer.rangeTable.notNullMode = .strict
+    guard let id = try? analyzer.addView(view, name: view.name, at: -1) else { return nil }
+    analyzer.origins[id].oid = view.id.rawValue
+    return (analyzer, id)
+  }
+
+  /// Whether the view has a plain column, and each row comes from one row of a table, or of each table of an inner join.
+  package func isUpdatable(_ view: ViewDefinition, withOuterJoins: Bool = false) -> Bool {
+    guard let (analyzer, id) = expanded(view) else { return false }
+    func isUpdatable(_ id: Int) -> Bool {
+      guard let relation = analyzer.origins[id].oid.map(ObjectID.init(rawValue:)) else { return false }
+      guard image.views[relation] != nil else { return image.tables[relation] != nil }
+      guard let from = analyzer.query(ofRelation: id)?.mergeableSelect?.from else { return false }
+      return (withOuterJoins || from.allSatisfy(\.nullableRelations.isEmpty))
+        && from.flatMap(\.relations).contains(where: isUpdatable)
+    }
+    let values = analyzer.query(ofRelation: id)?.mergeableSelect?.targets ?? []
+    return values.contains { if case .column = $0 { true } else { false } } && isUpdatable(id)
   }
 }

@@ -98,15 +98,3 @@ extension LimitBranches: RewriteRule {
     self.init(rewriter: context.rewriter, shared: context.facts.collector.shared)
   }
 }
-
-extension Query {
-  /// nil unless it is a constant or a parameter.
-  var limitPlusOffset: TypedExpression? {
-    guard let count = limit?.planParameter else { return nil }
-    guard let offset else { return limit }
-    guard case .constant(.integer(let rows)) = count, case .constant(.integer(let skipped))? = offset.planParameter,
-      min(rows, skipped) >= 0, max(rows, skipped) < Int64.max / 2
-    else { return nil }
-    return .constant(.integer(rows + skipped), .int8)
-  }
-}

@@ -69,29 +69,6 @@ struct ReadIndexValues: RewriteRule {
   }
 }
 
-extension RangeTable {
-  /// Reads the hidden column of an `IndexValue`. With the plus, SQLite treats it like any other indexed expression.
-  mutating func indexValue(_ number: Int, _ type: SQLType, of relation: Int) -> TypedExpression {
-    if let known = knownIndexValue(number, of: relation) { return known }
-    extend(relation, with: [Column(name: IndexValue.columnName(number), type: type)])
-    return indexValue(at: self[relation].columns.count - 1, of: relation)
-  }
-
-  /// nil unless the statement reads it.
-  func knownIndexValue(_ number: Int, of relation: Int) -> TypedExpression? {
-    self[relation].columns.firstIndex { $0.name == IndexValue.columnName(number) }.map { indexValue(at: $0, of: relation) }
-  }
-
-  private func indexValue(at place: Int, of relation: Int) -> TypedExpression {
-    let type = self[relation].columns[place].type
-    let column = TypedExpression.column(relation: relation, index: place, type)
-    let signature = FunctionSignature(
-      kind: .function, name: "index_value", argumentTypes: [type], resultType: type, isStrict: false,
-      implementation: .inline("(+$1)"))
-    return .call(.init(signature: signature, arguments: [column], type: type))
-  }
-}
-
 extension FromNode {
   /// The entries that no outer join pads with nulls. A function of NULL need not be NULL.
   fileprivate var unpaddedRelations: [Int] {

@@ -3,8 +3,6 @@ import SQLTypes
 // SQLite's parser allows 100 open symbols: thirty nested calls, a sum of thirty columns, or five scalar subqueries. What is
 // deeper is split. Its parts become entries of WITH, whose names SQLite resolves where they are used.
 extension SQLWriter {
-  /// The maximum weight of one piece of an expression, and of a query within another.
-  fileprivate static let maximumWeight = 40
   /// The open symbols of a query around its expressions.
   static let queryWeight = 8
 
@@ -13,8 +11,8 @@ extension SQLWriter {
     guard !isNested, !inlinesConstants, !isReturning else { return try plainExpression(whole) }
     let (outerWeight, weight) = (exchange(&heaviest, with: 0), whole.weight)
     isNested = true
-    defer { (isNested, heaviest) = (false, max(outerWeight, heaviest + min(weight, Self.maximumWeight))) }
-    guard weight > Self.maximumWeight, !whole.hasAggregate, !whole.hasWindow else { return try plainExpression(whole) }
+    defer { (isNested, heaviest) = (false, max(outerWeight, heaviest + min(weight, TypedExpression.maximumWeight))) }
+    guard weight > TypedExpression.maximumWeight, !whole.hasAggregate, !whole.hasWindow else { return try plainExpression(whole) }
     let (outer, outerTables) = (replacements, exchange(&hoisted, with: []))
     defer { (replacements, hoisted) = (outer, outerTables) }
     _ = try cut(whole, isWhole: true)
@@ -25,7 +23,7 @@ extension SQLWriter {
 
   /// The SQL of a query that was just written, or a short one that reads it from the nearest WITH.
   mutating func shallow(_ text: SQLText) -> SQLText {
-    guard heaviest > Self.maximumWeight, hoisted != nil else { return text }
+    guard heaviest > TypedExpression.maximumWeight, hoisted != nil else { return text }
     let name: SQLText = "x\(nestedTables)"
     nestedTables += 1
     hoisted?.append("\(name) AS NOT MATERIALIZED (\(text))")
@@ -39,7 +37,7 @@ extension SQLWriter {
     for child in part.children { deepest = max(deepest, try cut(child)) }
     let weight = part.ownWeight + deepest
     if case .row = part { return weight }
-    guard weight > Self.maximumWeight, !isWhole else { return weight }
+    guard weight > TypedExpression.maximumWeight, !isWhole else { return weight }
     // SQLite computes a subquery that names no outer column once for all rows.
     if part.isVolatile, part.relations.isEmpty, !rangeTable.entries.isEmpty { return weight }
     let name: SQLText = "x\(nestedTables)"
@@ -48,26 +46,5 @@ extension SQLWriter {
     hoisted?.append("\(name)(v) AS (SELECT \(value))")
     replacements[part] = "(SELECT v FROM \(name))"
     return 4
-  }
-}
-
-extension TypedExpression {
-  /// The approximate number of symbols that its SQL keeps open around its operands.
-  fileprivate var ownWeight: Int {
-    switch self {
-    case .constant, .parameter, .column, .nextValue, .collate: 0
-    case .caseWhen, .subquery, .quantified, .inList, .extreme: 6
-    case .call, .element, .array, .coalesce, .distinct, .nullIf: 4
-    default: 2
-    }
-  }
-
-  fileprivate var weight: Int { ownWeight + (children.map(\.weight).max() ?? 0) }
-
-  /// Whether SQLite cannot parse it as a whole.
-  var needsPieces: Bool { weight > SQLWriter.maximumWeight + 20 }
-
-  var hasWindow: Bool {
-    contains(intoQueries: false) { if case .window = $0 { true } else { false } }
   }
 }

@@ -51,53 +51,7 @@ extension SQLWriter {
   }
 }
 
-extension TypedExpression.AggregateCall {
-  /// Aggregates whose result does not depend on the order of rows.
-  private static let orderInsensitive: Set<String> = [
-    "count", "sum", "avg", "min", "max", "bool_and", "bool_or", "every", "bit_and", "bit_or", "bit_xor", "stddev",
-    "stddev_samp", "stddev_pop", "variance", "var_samp", "var_pop",
-  ]
-
-  /// Whether its ORDER BY matters.
-  var dependsOnOrder: Bool { !orderBy.isEmpty && !isDistinct && !Self.orderInsensitive.contains(signature.name) }
-}
-
 extension Select {
   /// The order that its aggregates need, the first if there are several; nil if none.
   func aggregateOrder(_ query: Query) -> [SortKey]? { aggregateOrders(query).first }
-
-  /// The different orders that its aggregates need.
-  func aggregateOrders(_ query: Query) -> [[SortKey]] {
-    guard hasAggregates else { return [] }
-    var orders: [[SortKey]] = []
-    for expression in outputs(query) {
-      expression.visit(intoQueries: false) {
-        if case .aggregate(let call) = $0, call.dependsOnOrder, !orders.contains(call.orderBy) {
-          orders.append(call.orderBy)
-        }
-      }
-    }
-    return orders
-  }
-
-  /// The order of each scan that its aggregates need; empty if none needs an order.
-  func scanOrders(_ query: Query, _ rangeTable: RangeTable) -> [[SortKey]] {
-    let orders = aggregateOrders(query)
-    return !orders.isEmpty && scansAgainForUnorderedList(query, rangeTable) ? [[]] + orders : orders
-  }
-
-  /// Whether a `string_agg` without ORDER BY gets its own scan, so that it does not take the order of another aggregate.
-  func scansAgainForUnorderedList(_ query: Query, _ rangeTable: RangeTable) -> Bool {
-    let calls = outputs(query).flatMap(\.aggregates)
-    guard calls.contains(where: { $0.signature.name == "string_agg" && $0.orderBy.isEmpty && !$0.isDistinct })
-    else { return false }
-    // Each aggregate is computed once, so it may call `random`. The order of calls with effects must stay.
-    return !Query(Select(targets: groupBy, from: from, condition: condition)).isVolatile(rangeTable)
-      && !calls.map(TypedExpression.aggregate).contains { $0.isVolatile && ($0.mustStayLocal || $0.hasSubquery) }
-  }
-
-  /// The expressions computed for each group.
-  func outputs(_ query: Query) -> [TypedExpression] {
-    targets + [having].compactMap { $0 } + query.orderBy.map(\.expression)
-  }
 }

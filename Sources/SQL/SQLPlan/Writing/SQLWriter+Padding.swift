@@ -48,14 +48,3 @@ extension SQLWriter {
     return "pg_rpad(\(text), \(length))"
   }
 }
-
-extension SQLType {
-  /// Whether it is `char(n)` or an array of that.
-  var isPadded: Bool { oid == SQLType.bpchar.oid || oid == SQLType.bpcharArray.oid }
-
-  /// The modifier with which `pg_in` reads a stored element or field of this type.
-  var readingModifier: Int { keepsBlanks ? Int(modifier) : -1 }
-
-  /// The type without its modifier, unless values are padded to that length.
-  var paddedBase: SQLType { isPadded ? base.with(modifier: modifier) : base }
-}

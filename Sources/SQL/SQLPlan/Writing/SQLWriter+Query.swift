@@ -463,48 +463,10 @@ extension SQLWriter {
   }
 }
 
-extension FromNode {
-  /// Relations whose columns an outer join may make null.
-  var nullableRelations: [Int] {
-    switch self {
-    case .relation: return []
-    case .join(let kind, let left, let right, _):
-      let inner = left.nullableRelations + right.nullableRelations
-      switch kind {
-      case .inner: return inner
-      case .left: return inner + right.relations
-      case .right: return inner + left.relations
-      case .full: return inner + left.relations + right.relations
-      }
-    }
-  }
-}
-
 extension Query {
   var hasTail: Bool { !orderBy.isEmpty || limit != nil || offset != nil || !commonTables.isEmpty }
 
   fileprivate func countsByOuterRow(_ rangeTable: RangeTable) -> Bool {
     [limit, offset].contains { $0.map { !QueryWalker.outerRelations(of: $0, rangeTable).isEmpty } == true }
-  }
-
-  /// Whether it returns at most one row; a scalar subquery then needs no check.
-  var hasOneRowAtMost: Bool {
-    if case .constant(.integer(let count), _)? = limit, count <= 1 { return true }
-    switch body {
-    case .select(let select):
-      return (select.isGrouped && select.groupBy.isEmpty) || select.from.isEmpty
-    case .values(let rows): return rows.count <= 1
-    case .setOperation: return false
-    }
-  }
-}
-
-extension TypedExpression {
-  /// Whether it is the same for each row, so that sorting by it has no effect.
-  var isRowIndependent: Bool {
-    switch self {
-    case .constant, .parameter: true
-    default: false
-    }
   }
 }

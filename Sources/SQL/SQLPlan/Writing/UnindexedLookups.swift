@@ -188,11 +188,3 @@ extension FromNode {
     for relation in right.relations { earlier[relation, default: []].formUnion(left.relations) }
   }
 }
-
-extension FunctionSignature {
-  /// Whether it compares stored values by SQLite's own operator, so that indexes can be used.
-  var isNativeComparison: Bool {
-    guard case .inline(let text) = implementation else { return false }
-    return text.hasPrefix("($1") && !text.contains("(pg_") && text.hasSuffix("$2)")
-  }
-}

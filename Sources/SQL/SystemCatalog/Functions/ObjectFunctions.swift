@@ -99,7 +99,7 @@ struct ObjectFunctions {
   }
 
   private func function(_ name: String, as type: SQLType) -> StoredValue? {
-    (try? FunctionNames.oid(name, as: type, view.names, parse: view.parse)).map(StoredValue.oid)
+    (try? view.planner.functionOID(named: name, as: type)).map(StoredValue.oid)
   }
 
   // MARK: Facts

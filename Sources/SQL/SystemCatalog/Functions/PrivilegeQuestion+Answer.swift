@@ -136,7 +136,7 @@ extension PrivilegeQuestion {
       if let oid = try view.planner.typeOID(named: name) { return try find(.oid(oid), view) }
       (id, state) = (nil, .undefinedObject)
     case .function:
-      return ObjectID(rawValue: try FunctionNames.oid(name, as: .regprocedure, view.names, parse: view.parse))
+      return ObjectID(rawValue: try view.planner.functionOID(named: name, as: .regprocedure))
     default: return ObjectID(rawValue: try RelationNames.oid(name, view.names))
     }
     guard let id else {

@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -47,19 +48,19 @@ struct CalendarFrame: Hashable {
     for lengths in lengthsInDays {
       var (fixed, tests) = (call, [TypedExpression]())
       fixed.frame?.calendar = nil
-      fixed.orderBy[0].expression = RangeMeasure.withRealInfinity(key)
+      fixed.orderBy[0].expression = RangeSQL.withRealInfinity(key)
       for (side, days) in zip(sides, lengths) {
         let bound = try bound(side, days: days)
         if side.isStart { fixed.frame?.start = bound } else { fixed.frame?.end = bound }
         let shifted = shifted(key, by: IntervalValue(months: side.offset.months), side)
         tests.append(
-          RangeMeasure.inline(
+          RangeSQL.inline(
             "(($1 - $2) / \(Self.microsecondsPerDay) = \(days * Int64(side.sign)))", [shifted, key], .bool))
       }
       if Self.framelessFunctions.contains(call.signature.name) { return .window(fixed) }
       var result = TypedExpression.window(fixed)
       for (side, days) in zip(sides, lengths) where keyType.oid != SQLType.date.oid {
-        let refusal = RangeMeasure.inline("pg_raise('54000', '\(Self.retreatMessage)')", [], call.type)
+        let refusal = RangeSQL.inline("pg_raise('54000', '\(Self.retreatMessage)')", [], call.type)
         let test = try retreats(side, days: days, key: key, in: fixed)
         result = .caseWhen([.init(condition: test, result: refusal)], otherwise: result, call.type)
       }
@@ -104,8 +105,8 @@ struct CalendarFrame: Hashable {
       throw SQLError(
         .programLimitExceeded, "RANGE is not supported with an offset that is positive only in some months")
     }
-    let sql = "(\(RangeMeasure.microseconds(for: keyType)) + \(isBeyond ? side.isPreceding ? -1 : 1 : 0))"
-    let value = RangeMeasure.inline(sql, [.constant(.blob(offset.stored), .interval)])
+    let sql = "(\(RangeSQL.microseconds(for: keyType)) + \(isBeyond ? side.isPreceding ? -1 : 1 : 0))"
+    let value = RangeSQL.inline(sql, [.constant(.blob(offset.stored), .interval)])
     return side.isPreceding ? .preceding(value) : .following(value)
   }
 
@@ -142,7 +143,7 @@ struct CalendarFrame: Hashable {
     }
     let (own, isDescending) = (shifted(key, by: side.offset, side), fixed.orderBy[0].isDescending)
     let (furthest, before) = (window(isDescending ? "min" : "max", of: own, nil), isDescending ? ">" : "<")
-    return RangeMeasure.inline(
+    return RangeSQL.inline(
       "($1 \(before) $2 AND $3 \(before)\(side.isStart ? "" : "=") $4)",
       [own, furthest, window("first_value", of: key, behind), furthest], .bool)
   }
@@ -152,5 +153,23 @@ extension TypedExpression {
   /// Only for an expression of type `interval`.
   var intervalConstant: IntervalValue? {
     if case .constant(.blob(let bytes), _) = unwrapped { try? IntervalValue(stored: bytes) } else { nil }
+  }
+}
+
+/// The SQL that compares the keys of a RANGE frame.
+enum RangeSQL {
+  /// The SQL that measures an interval without months, for a key of this type.
+  static func microseconds(for type: SQLType) -> String { "pg_range_microseconds($1, \(type.oid))" }
+
+  /// No offset leads away from infinity, which is stored as an integer.
+  static func withRealInfinity(_ moment: TypedExpression) -> TypedExpression {
+    inline("(CASE $1 WHEN \(Int64.max) THEN 9e999 WHEN \(Int64.min) THEN -9e999 ELSE $1 END)", [moment])
+  }
+
+  static func inline(_ sql: String, _ arguments: [TypedExpression], _ type: SQLType = .int8) -> TypedExpression {
+    let signature = FunctionSignature(
+      kind: .function, name: "range", argumentTypes: arguments.map(\.type), resultType: type, volatility: .stable,
+      implementation: .inline(sql))
+    return .call(TypedExpression.Call(signature: signature, arguments: arguments, type: type))
   }
 }

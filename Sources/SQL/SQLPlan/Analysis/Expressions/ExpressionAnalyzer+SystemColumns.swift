@@ -107,3 +107,14 @@ extension TypeResolver {
     return if case .call(let call)? = test, call.signature.name == "=" { call } else { nil }
   }
 }
+
+extension Query {
+  /// The columns that have these values. Missing ones are added.
+  mutating func places(adding values: [TypedExpression]) -> [Int] {
+    values.map { value in
+      if case .select(let select) = body, let place = select.targets.firstIndex(of: value) { return place }
+      self = appending([value])
+      return columns.count - 1
+    }
+  }
+}

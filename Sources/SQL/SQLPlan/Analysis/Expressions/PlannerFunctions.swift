@@ -94,32 +94,15 @@ package enum PlannerFunctions {
     computeNode.split(separator: "\n").map { FunctionTableReader.signature(.function, $0) }
     + CatalogSignatures.all
 
-  private static let implementations: Set<String> = Set(
+  static let implementations: Set<String> = Set(
     (signatures + LaterSignatures.ofCatalog).compactMap { implementationName($0) }
   )
   .union(sessionNames).union(RecordFunction.ofSlots)
 
-  private static func implementationName(_ signature: FunctionSignature) -> String? {
+  static func implementationName(_ signature: FunctionSignature) -> String? {
     switch signature.implementation {
     case .sqlite(let name), .sqliteTyped(let name): name
     case .inline(let sql): sql.hasPrefix("pg_sleep(") ? "pg_sleep" : nil
-    }
-  }
-
-  /// Whether only the compute node can evaluate this call.
-  static func isComputeNodeOnly(_ call: TypedExpression.Call) -> Bool {
-    if call.isRoutine { return true }
-    if let name = implementationName(call.signature), implementations.contains(name) { return true }
-    return looksUpNames(call.signature, call.arguments, call.type)
-  }
-
-  /// Whether the call needs the catalog for the names of `regclass` or a similar type.
-  static func looksUpNames(_ signature: FunctionSignature, _ arguments: [TypedExpression], _ result: SQLType) -> Bool {
-    guard result.isRegistered || arguments.contains(where: { $0.type.isRegistered }) else { return false }
-    return switch signature.implementation {
-    case .sqlite: false
-    case .inline(let text): text.contains("pg_in(") || text.contains("pg_out(")
-    case .sqliteTyped: true
     }
   }
 }
@@ -127,5 +110,5 @@ package enum PlannerFunctions {
 extension FunctionCatalog {
   /// The standard catalog, the compute node's own functions, and later additions. Their order gives them their oids.
   package static let planning = FunctionCatalog.standard.adding(
-    PlannerFunctions.signatures + FuzzySignatures.all + LaterSignatures.all + ExtensionLetters.asciiSignatures)
+    PlannerFunctions.signatures + FuzzySignatures.all + LaterSignatures.all + FunctionCatalog.asciiSignatures)
 }

@@ -41,7 +41,7 @@ struct RangeMeasure: AnalyzerPart {
     case SQLType.numeric.oid:
       let sql = "pg_range_units($1, \(Self.scale))"
       return (try number(sql, value, as: .numeric), try offsets(sql, as: .numeric))
-    case SQLType.time.oid: return (value, try offsets(Self.microseconds(for: type), as: .interval))
+    case SQLType.time.oid: return (value, try offsets(RangeSQL.microseconds(for: type), as: .interval))
     case SQLType.date.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid: return try moments(type)
     case SQLType.interval.oid:
       try requireLevel(FeatureLevel.revisedFunctions, for: "RANGE with an offset over intervals", at: place)
@@ -74,7 +74,7 @@ struct RangeMeasure: AnalyzerPart {
     var moment = key.expression
     if type.oid == SQLType.date.oid { moment = try typing.coerce(moment, to: .timestamp, .implicit, at: place) }
     let intervals = try offsets(as: .interval)
-    var measured = try offsets(Self.microseconds(for: type), as: .interval)
+    var measured = try offsets(RangeSQL.microseconds(for: type), as: .interval)
     if intervals.offsets.contains(where: { $0.intervalConstant?.months ?? 0 != 0 }) {
       let local = try typing.coerce(moment, to: .timestamp, .explicit, at: place)
       if !isVolatile, case .call(let sum) = try typing.operatorCall(["+"], local, intervals.offsets[0], at: place) {
@@ -89,22 +89,7 @@ struct RangeMeasure: AnalyzerPart {
         )
       }
     }
-    return (excludesCurrentRow ? Self.withRealInfinity(moment) : moment, measured)
-  }
-
-  /// The SQL that measures an interval without months, for a key of this type.
-  static func microseconds(for type: SQLType) -> String { "pg_range_microseconds($1, \(type.oid))" }
-
-  /// No offset leads away from infinity, which is stored as an integer.
-  static func withRealInfinity(_ moment: TypedExpression) -> TypedExpression {
-    inline("(CASE $1 WHEN \(Int64.max) THEN 9e999 WHEN \(Int64.min) THEN -9e999 ELSE $1 END)", [moment])
-  }
-
-  static func inline(_ sql: String, _ arguments: [TypedExpression], _ type: SQLType = .int8) -> TypedExpression {
-    let signature = FunctionSignature(
-      kind: .function, name: "range", argumentTypes: arguments.map(\.type), resultType: type, volatility: .stable,
-      implementation: .inline(sql))
-    return .call(TypedExpression.Call(signature: signature, arguments: arguments, type: type))
+    return (excludesCurrentRow ? RangeSQL.withRealInfinity(moment) : moment, measured)
   }
 
   /// What the bound adds to a row's key; nil unless that is a constant number of months.
@@ -120,7 +105,7 @@ struct RangeMeasure: AnalyzerPart {
   }
 
   private func number(_ sql: String, _ value: TypedExpression, as type: SQLType) throws(SQLError) -> TypedExpression {
-    Self.inline(sql, [try typing.coerce(value, to: type, .implicit, at: place)])
+    RangeSQL.inline(sql, [try typing.coerce(value, to: type, .implicit, at: place)])
   }
 
   private func offsets(_ sql: String? = nil, as type: SQLType) throws(SQLError) -> TypedFrame {

@@ -1,3 +1,7 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
 /// Built-in functions that stored values keep, although the cluster has reached `FeatureLevel.revisedFunctions`. Oldest first.
 ///
 /// ALTER COLUMN … TYPE translates an index or a check in the oldest generation that it matches, so any of them can be stored.
@@ -27,4 +31,16 @@ enum StoredGeneration {
   static let mysqlCalendar: UInt32 = 27
   static let characterSets: UInt32 = 28
   static let transactionIDs: UInt32 = 28
+}
+
+extension Image {
+  /// Whether the object is older than `FeatureLevel.exactValues`.
+  func isFormer(_ id: ObjectID, listedIn setting: String) -> Bool {
+    featureLevel < FeatureLevel.exactValues || isListed(id, in: setting)
+  }
+
+  /// Whether the rule is from a version that ran it once for each row, or a copy of such a rule.
+  package func isFormerRule(_ id: ObjectID, _ rule: Trigger) -> Bool {
+    rule.kind.contains(.formerRule) || isFormer(id, listedIn: "sql.former_rules")
+  }
 }

@@ -95,14 +95,6 @@ extension TypeResolver {
   }
 }
 
-extension SessionInfo {
-  /// The collation of its database, if that orders texts as a language does.
-  func language(in image: Image) -> TextCollation? {
-    let oid = image.database(named: database).flatMap { image.properties(of: $0.id).collationOID }
-    return oid.map(TextCollation.init(oid:))
-  }
-}
-
 extension TypedExpression {
   /// The operands from which it takes its collation.
   fileprivate var collatedOperands: [TypedExpression] {
@@ -128,35 +120,5 @@ extension TypedExpression {
   var hasExplicitCollation: Bool {
     if case .collate = self { return true }
     return type.collation != nil && collatedOperands.contains(where: \.hasExplicitCollation)
-  }
-}
-
-extension FunctionSignature {
-  /// Whether `ordered` has given it the order of a language.
-  var hasLanguage: Bool {
-    if case .inline(let sql) = implementation { sql.contains(SQLType.localeCollationPrefix) } else { false }
-  }
-
-  /// That language, if it compares whole texts. An index may then have the order.
-  var language: TextCollation? {
-    guard case .inline(let sql) = implementation, hasLanguage,
-      let oid = sql.split(separator: "_" as Character).last.flatMap({ UInt16($0.prefix(while: \.isNumber)) }),
-      case let language = TextCollation(oid: oid), language.locale != nil
-    else { return nil }
-    return ordered(as: SQLType.text.with(collation: language)).implementation == implementation ? language : nil
-  }
-
-  /// A comparison, `min` or `max` in the order of the type; other functions stay as they are.
-  func ordered(as type: SQLType) -> FunctionSignature {
-    let own = kind != .infixOperator && type.holdsNames ? type.namesCollation : type.sqliteOrderCollation
-    guard let collation = own, kind == .infixOperator || name == "min" || name == "max" else {
-      return self
-    }
-    // The inner parentheses tell `isNativeComparison` that the column's own collation has another order.
-    let sql = FunctionImplementation.inline(
-      kind == .infixOperator ? "(($1 COLLATE \(collation)) \(name) $2)" : "\(name)($1 COLLATE \(collation))")
-    return FunctionSignature(
-      kind: kind, name: name, argumentTypes: argumentTypes, resultType: resultType, isStrict: isStrict,
-      implementation: sql, parts: parts.map { _ in AggregateParts(partial: sql, combine: sql) })
   }
 }

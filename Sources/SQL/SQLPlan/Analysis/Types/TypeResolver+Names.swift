@@ -200,7 +200,7 @@ extension TypeResolver {
       return oid(found.oid)
     case SQLType.regproc.oid, SQLType.regprocedure.oid:
       do throws(SQLError) {
-        let found = try FunctionNames.oid(literal, as: target, planner.names, parse: planner.parse)
+        let found = try planner.functionOID(named: literal, as: target)
         if let name = planner.names.routine(found)?.name {
           analyzer.dependencies.functions[name] = planner.image.functions(named: name)
         }

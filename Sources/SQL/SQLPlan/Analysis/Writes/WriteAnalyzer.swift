@@ -67,48 +67,6 @@ struct WriteAnalyzer: AnalyzerPart {
     return .nextValue(sequenceID: id.rawValue)
   }
 
-  /// A value of a row as a parameter of the plan; nil if it needs a query over tables.
-  func rowParameter(_ value: TypedExpression) throws(SQLError) -> PlanParameter? {
-    if let parameter = value.planParameter ?? directCall(value) { return parameter }
-    if let sequence = plainSequence(value) { return .nextValue(sequence) }
-    var readsTables = false
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
-    let table = analyzer.rangeTable
-    walker.onRelation = { id in
-      switch table[id].source {
-      case .table, .virtual: readsTables = true
-      default: break
-      }
-    }
-    walker.walk(value)
-    guard !readsTables else { return nil }
-    var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .compute, tables: [:])
-    let sql = try writer.expression(value)
-    var local = LocalExpression(sql: sql.plain, parameters: writer.parameters(of: sql), isStable: !value.isVolatile)
-    local.mayUseSequence = value.usesSequence || value.callsRoutine && value.isVolatile
-    return .expression(local)
-  }
-
-  /// The sequence if the value is its next value, and the cast to the column's type cannot fail.
-  private func plainSequence(_ value: TypedExpression) -> ObjectID? {
-    switch value {
-    case .nextValue(let id, _): return ObjectID(rawValue: id)
-    case .call(let call):
-      guard call.isCast, case .nextValue(let id, _) = call.arguments[0],
-        let sequence = planner.image.sequences[ObjectID(rawValue: id)]
-      else { return nil }
-      let limits: [UInt32: ClosedRange<Int64>] = [
-        SQLType.int2.oid: Int64(Int16.min)...Int64(Int16.max), SQLType.int4.oid: Int64(Int32.min)...Int64(Int32.max),
-        SQLType.int8.oid: .min ... .max,
-      ]
-      guard let range = limits[call.type.oid], range.contains(sequence.minimum), range.contains(sequence.maximum) else {
-        return nil
-      }
-      return sequence.id
-    default: return nil
-    }
-  }
-
   /// Adds the written table to the range table and to a scope.
   func addWritten(_ table: TableDefinition, alias: String?, _ scope: Scope) -> Int {
     let id = analyzer.addTable(table, name: table.name)
