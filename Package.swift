@@ -279,12 +279,26 @@ let package = Package(
         target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"], optimizedForSize),
         target("CatalogLists", [], unoptimized),
         target(
-          "SQLPlan",
-          ["CatalogLists", "MySQLParser", "MySQLValues", "RareMySQL", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"],
+          "SQLCatalog", ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLTree", "SQLTypes", "TabletSQL"],
+          optimizedForSize),
+        target(
+          "Plans", ["Metadata", "MySQLParser", "MySQLValues", "SQLCatalog", "SQLTree", "SQLTypes", "TabletSQL"],
+          optimizedForSize),
+        target(
+          "QueryTree", ["Metadata", "MySQLValues", "Plans", "SQLTree", "SQLTypes", "TabletSQL"], optimizedForSize),
+        target(
+          "SQLAnalysis", ["Metadata", "MySQLParser", "MySQLValues", "QueryTree", "RareMySQL", "SQLTree", "SQLTypes"],
+          optimizedForSize, quick: unoptimized + incremental),
+        target("SQLiteWriter", ["Metadata", "SQLAnalysis", "SQLTree", "SQLTypes", "TabletSQL"], optimizedForSize),
+        target(
+          "SQLOptimizer", ["Metadata", "SQLTree", "SQLTypes", "SQLiteWriter", "TabletSQL"], optimizedForSize,
+          quick: unoptimized + incremental),
+        target(
+          "SQLPlanner", ["Metadata", "MySQLParser", "MySQLValues", "SQLOptimizer", "SQLTree", "SQLTypes", "TabletSQL"],
           optimizedForSize, quick: unoptimized + incremental),
         target(
           "SystemCatalog",
-          ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
+          ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlanner", "SQLTypes"],
           optimizedForSize),
         target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
         target(
@@ -294,7 +308,7 @@ let package = Package(
             "COpenSSL", "CSQLite", "CZlib",
           ]),
         target(
-          "SQLRoutines", ["Metadata", "MySQLParser", "MySQLValues", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
+          "SQLRoutines", ["Metadata", "MySQLParser", "MySQLValues", "SQLParser", "SQLPlanner", "SQLTree", "SQLTypes"]),
         target("TabletSQL", ["Metadata", "SQLTypes"]),
         .systemLibrary(name: "CCrypt", providers: [.apt(["libcrypt-dev"])]),
         .systemLibrary(name: "CICU", providers: [.apt(["libicu-dev"])]),
@@ -305,7 +319,7 @@ let package = Package(
         tests("SQLParserTests", ["SQLParser"]),
         tests(
           "SQLPlanTests",
-          ["Metadata", "MySQLValues", "SQLParser", "SQLPlan", "SQLTypes", "SQLite", "SystemCatalog", hashTrees]),
+          ["Metadata", "MySQLValues", "SQLParser", "SQLPlanner", "SQLTypes", "SQLite", "SystemCatalog", hashTrees]),
         tests("SQLiteTests", ["SQLite", "SQLTypes", "TestChance"]),
       ]),
     area(
@@ -376,49 +390,49 @@ let package = Package(
           [
             "AdvisoryLocking", "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop",
             "KeyConstraints", "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MySQLValues", "NameLookup",
-            "OperationsWire", "PreparedStatements", "ProtocolOperations", "RowStreams", "SQLPlan", "SQLRoutines",
+            "OperationsWire", "PreparedStatements", "ProtocolOperations", "RowStreams", "SQLPlanner", "SQLRoutines",
             "SQLTree", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel", "SystemCatalog",
             "TransactionModel", logging,
           ]),
         target(
           "Cursors",
           [
-            "CatalogAccess", "EventLoop", "Metadata", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
+            "CatalogAccess", "EventLoop", "Metadata", "RowStreams", "Plans", "SQLRoutines", "SQLTree", "SQLTypes",
             "SessionCore",
             "SessionModel",
           ], optimizedForSize),
         target(
           "TransactionSteps",
           [
-            "Cancellation", "ClusterTransactions", "Coordination", "Cursors", "EventLoop", "Metadata", "SQLPlan",
+            "Cancellation", "ClusterTransactions", "Coordination", "Cursors", "EventLoop", "Metadata", "Plans",
             "SQLRoutines", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "ShardClient",
             "TransactionModel",
           ]),
         target(
           "PlanAdmission",
           [
-            "Cursors", "EventLoop", "LoopPeers", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
+            "Cursors", "EventLoop", "LoopPeers", "Metadata", "Plans", "SQLTree", "SQLTypes", "SessionCore",
             "Settings", "TableLocking", "TransactionSteps",
           ]),
         target(
           "Planning",
           [
             "Cursors", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MySQLParser",
-            "PlanAdmission", "PreparedStatements", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore",
+            "PlanAdmission", "PreparedStatements", "SQLParser", "SQLPlanner", "SQLTree", "SQLTypes", "SessionCore",
             "SessionModel", "Settings", "TransactionSteps",
           ]),
         target(
           "WriteRequests",
           [
             "Coordination", "EventLoop", "KeyConstraints", "LocalSQL", "Metadata", "MetadataDecisions", "PlanAdmission",
-            "PreparedStatements", "RowStreams", "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient",
+            "PreparedStatements", "RowStreams", "Plans", "SQLTypes", "SessionCore", "SessionModel", "ShardClient",
             "StorageModel", "TransactionSteps",
           ]),
         target(
           "Queries",
           [
             "ClusterTransactions", "Cursors", "EventLoop", "LocalSQL", "Metadata", "MySQLValues", "PlanAdmission",
-            "Planning", "RowStreams", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "ShardClient",
+            "Planning", "RowStreams", "SQLPlanner", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "ShardClient",
             "StorageModel", "SystemCatalog", "TabletSQL", "TransactionSteps", "WriteRequests",
           ]),
         target(
@@ -426,13 +440,13 @@ let package = Package(
           [
             "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop", "KeyConstraints", "Metadata",
             "PlanAdmission",
-            "Planning", "PreparedStatements", "Queries", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTypes",
+            "Planning", "PreparedStatements", "Queries", "RowStreams", "SQLAnalysis", "SQLRoutines", "SQLTypes",
             "SessionCore", "SessionModel", "ShardClient", "TableLocking", "TransactionSteps", "WriteRequests",
           ]),
         target(
           "CatalogWrites",
           [
-            "EventLoop", "Metadata", "MetadataDecisions", "PlanAdmission", "SQLPlan", "SQLTree", "SQLTypes",
+            "EventLoop", "Metadata", "MetadataDecisions", "PlanAdmission", "Plans", "SQLTree", "SQLTypes",
             "SessionCore", "ShardClient", "TableLocking", "TransactionSteps", "WriteRequests",
           ], optimizedForSize),
         target(
@@ -446,7 +460,7 @@ let package = Package(
           "Running",
           [
             "Cursors", "EventLoop", "Metadata", "OperationsWire", "PlanAdmission", "Planning", "PreparedStatements",
-            "ProtocolOperations", "Queries", "RowStreams", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
+            "ProtocolOperations", "Queries", "RowStreams", "SQLAnalysis", "SQLRoutines", "SQLTree", "SQLTypes",
             "SessionCore", "SessionModel", "ShardClient", "TransactionEnd", "TransactionSteps", "WriteRequests",
             "Writes", logging,
           ]),
@@ -454,7 +468,7 @@ let package = Package(
           "SessionCommands",
           [
             "Cursors", "EventLoop", "Metadata", "PlanAdmission", "PreparedStatements", "Queries", "RowStreams",
-            "Running", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "TableLocking",
+            "Running", "Plans", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "TableLocking",
             "TabletSQL", "TransactionSteps", "WriteRequests",
           ], optimizedForSize),
         target(
@@ -463,7 +477,7 @@ let package = Package(
             "CatalogAccess", "CatalogWrites", "Coordination", "Cursors", "EventLoop", "LocalSQL", "LoopPeers",
             "Metadata", "MySQLValues", "NameLookup", "OperationsWire", "PlanAdmission", "Planning",
             "PreparedStatements", "ProtocolOperations", "ProtocolStorage", "Queries", "RPC", "RowStreams", "Running",
-            "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCommands", "SessionCore", "SessionModel",
+            "SQLPlanner", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCommands", "SessionCore", "SessionModel",
             "Settings", "ShardClient", "TableLocking", "TransactionEnd", "TransactionSteps", "WriteRequests", "Writes",
             logging,
           ]),
@@ -471,7 +485,8 @@ let package = Package(
           "Definitions",
           [
             "CatalogWrites", "Coordination", "EventLoop", "Execution", "KeyConstraints", "LocalSQL", "Metadata",
-            "MetadataDecisions", "Passwords", "Planning", "PreparedStatements", "SQLParser", "SQLPlan", "SQLRoutines",
+            "MetadataDecisions", "Passwords", "Planning", "PreparedStatements", "SQLParser", "SQLPlanner",
+            "SQLRoutines",
             "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "SystemCatalog", "TableLocking",
             "TabletSQL",
           ], unoptimized),
@@ -486,7 +501,8 @@ let package = Package(
           "ChangeStreams",
           [
             "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata", "MetadataClient", "MetadataWire",
-            "OperationsWire", "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams", "SQLPlan",
+            "OperationsWire", "PostgresWire", "PreparedStatements", "ProtocolStorage", "RPC", "RowStreams",
+            "SQLAnalysis",
             "SQLTypes", "SessionCore", "SessionModel", "StorageEngine", "StorageModel", "StorageWire", "StreamFormats",
             "TransactionSteps",
           ], optimizedForSize),
@@ -502,7 +518,7 @@ let package = Package(
           [
             "COpenSSL", "CZlib", "ClientConnections", "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata",
             "MySQLParser", "MySQLValues", "MySQLWire", "Passwords", "Planning", "PostgresWire", "PreparedStatements",
-            "Running", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings",
+            "Running", "SQLPlanner", "SQLRoutines", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings",
             "SystemViews", "TableLocking", logging,
           ]),
         target(
@@ -510,7 +526,8 @@ let package = Package(
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "LocalSQL", "Metadata", "MySQLParser",
             "MySQLSessions", "MySQLValues", "MySQLWire", "Planning", "PreparedStatements",
-            "RowStreams", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "SystemCatalog",
+            "RowStreams", "SQLParser", "SQLPlanner", "SQLTree", "SQLTypes", "SessionCore", "SessionModel",
+            "SystemCatalog",
             "SystemViews", "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
@@ -519,7 +536,7 @@ let package = Package(
             "AccessControl", "Cancellation", "CatalogAccess", "ChangeStreams", "ClientConnections",
             "ClusterTransactions", "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata",
             "MetadataClient", "Metrics", "MySQLDefinitions", "MySQLSessions", "OperationsWire", "Passwords",
-            "PostgresSessions", "PreparedStatements", "ProtocolOperations", "RPC", "SQLPlan", "SQLTypes", "SQLite",
+            "PostgresSessions", "PreparedStatements", "ProtocolOperations", "RPC", "SQLCatalog", "SQLTypes", "SQLite",
             "SessionCore", "ShardClient", "SystemViews", "UtilityCommands", logging,
           ], unspecialized),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
@@ -532,10 +549,10 @@ let package = Package(
           [
             "Cancellation", "EventLoop", "KeyConstraints", "Metadata", "Metrics", "OperationsWire",
             "ProtocolOperations", "SQLParser",
-            "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "ShardClient", "StorageModel",
+            "Plans", "SQLTree", "SQLTypes", "SessionModel", "ShardClient", "StorageModel",
           ]),
         target(
-          "NameLookup", ["EventLoop", "Metadata", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel", "Settings"],
+          "NameLookup", ["EventLoop", "Metadata", "Plans", "SQLTree", "SQLTypes", "SessionModel", "Settings"],
           optimizedForSize),
         target(
           "AdvisoryLocking",
@@ -548,12 +565,13 @@ let package = Package(
           "UtilityCommands",
           [
             "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLValues", "PreparedStatements", "RowStreams",
-            "SQLPlan", "SQLTree", "SQLTypes",
+            "SQLPlanner", "SQLTree", "SQLTypes",
             "SessionCore", "SessionModel", "Settings", "ShardClient", "StorageModel", "StorageWire",
           ], unoptimized),
 
-        target("Cancellation", ["EventLoop", "Metadata", "SQLPlan", "SQLTypes"]),
-        target("Settings", ["SQLPlan", "SQLTypes", "SQLite", "SessionModel", "TransactionModel"], optimizedForSize),
+        target("Cancellation", ["EventLoop", "Metadata", "SQLCatalog", "SQLTypes"]),
+        target(
+          "Settings", ["SQLOptimizer", "SQLTypes", "SQLite", "SessionModel", "TransactionModel"], optimizedForSize),
         target(
           "CatalogAccess",
           [
@@ -563,14 +581,14 @@ let package = Package(
         target(
           "ShardClient",
           [
-            "Cancellation", "Coordination", "EventLoop", "Metadata", "Metrics", "ProtocolStorage", "RPC", "SQLPlan",
+            "Cancellation", "Coordination", "EventLoop", "Metadata", "Metrics", "ProtocolStorage", "RPC", "Plans",
             "SQLTypes", "SessionModel", "StorageModel", "StorageWire", "WireFormat", "MetadataWire",
           ]),
         target(
           "ClusterTransactions",
           [
             "Cancellation", "CatalogAccess", "Coordination", "EventLoop", "Metadata", "MetadataClient", "Metrics",
-            "RPC", "SQLPlan", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel", logging,
+            "RPC", "Plans", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel", logging,
           ], optimizedForSize),
         target(
           "LoopPeers",
@@ -582,25 +600,26 @@ let package = Package(
         target(
           "LocalSQL",
           [
-            "Cancellation", "EventLoop", "Metadata", "MySQLParser", "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree",
+            "Cancellation", "EventLoop", "Metadata", "MySQLParser", "SQLParser", "SQLPlanner", "SQLRoutines", "SQLTree",
             "SQLTypes", "SQLite", "Settings", "StorageWire", "SystemCatalog",
           ], optimizedForSize),
         target("RowStreams", ["Cancellation", "EventLoop", "LocalSQL", "SQLTypes", "SessionModel", "ShardClient"]),
         target(
-          "KeyConstraints", ["EventLoop", "Metadata", "MySQLValues", "SQLPlan", "SQLTree", "SQLTypes"], optimizedForSize
+          "KeyConstraints", ["EventLoop", "Metadata", "MySQLValues", "SQLPlanner", "SQLTree", "SQLTypes"],
+          optimizedForSize
         ),
         target(
           "SystemViews",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit", "MetadataWire", "OperationsWire",
-            "PreparedStatements", "ProtocolOperations", "SQLPlan", "SQLRoutines", "SQLTypes", "SQLite", "SessionCore",
+            "PreparedStatements", "ProtocolOperations", "Plans", "SQLRoutines", "SQLTypes", "SQLite", "SessionCore",
             "Settings", "ShardClient", "StorageModel", "TableLocking",
           ], unspecialized),
         target(
           "Maintenance",
           [
             "Coordination", "EventLoop", "Execution", "LocalSQL", "Metadata", "OperationsWire", "Planning",
-            "PreparedStatements", "ProtocolOperations", "ProtocolStorage", "RowStreams", "SQLPlan", "SQLTree",
+            "PreparedStatements", "ProtocolOperations", "ProtocolStorage", "RowStreams", "SQLPlanner", "SQLTree",
             "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "TableLocking", "TabletSQL", "WriteRequests",
             logging,
           ], optimizedForSize),
@@ -611,7 +630,7 @@ let package = Package(
             "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode", "Coordination",
             "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata", "MetadataAudit",
             "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "PreparedStatements", "ProtocolStorage",
-            "Running", "SQLPlan", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel",
+            "Running", "SQLOptimizer", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel",
             "StorageWire", "SystemViews", "TestChance", "TestCluster", "TransactionModel", "UtilityCommands",
             "WireFormat",
           ]),
@@ -712,7 +731,7 @@ let package = Package(
         "Simulator",
         [
           "Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes",
-          "MetadataDecisions", "MetadataWire", "SQLPlan", "TableLocking", "TransactionModel", hashTrees,
+          "MetadataDecisions", "MetadataWire", "Plans", "TableLocking", "TransactionModel", hashTrees,
         ],
         optimizedForSize),
       .executableTarget(
@@ -728,7 +747,7 @@ let package = Package(
           "ProtocolMetadata",
           "RPC", "SQLTypes", "SQLite", "SQLiteEngine", "SegmentedLog", "TabletSQL",
           "Simulator", "CommandSupport", "Console", "Deployment", "Reports",
-          "Backup", "CBuild", "Execution", "SQLPlan", "SystemCatalog", "OperationsWire",
+          "Backup", "CBuild", "Execution", "SQLCatalog", "SystemCatalog", "OperationsWire",
           "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
           "MySQLClient", "StorageModel", "StorageNode", "StorageWire", "Wrapper", arguments, logging,
           .product(name: "TOMLKit", package: "TOMLKit"),

@@ -1,6 +1,6 @@
 import Metadata
 import EventLoop
-import SQLPlan
+import SQLCatalog
 import SQLTypes
 
 /// Something that a statement holds and must release, such as a request to a shard or a connection.

@@ -2,7 +2,7 @@ import EventLoop
 import Metadata
 import MetadataDecisions
 import PlanAdmission
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import ShardClient

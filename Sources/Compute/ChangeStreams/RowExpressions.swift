@@ -2,7 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import PreparedStatements
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 
 /// Evaluates the filters of publications and the keys of indexes for logged rows, as queries of an idle session.

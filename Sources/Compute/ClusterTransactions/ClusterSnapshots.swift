@@ -4,7 +4,7 @@ import Coordination
 import EventLoop
 import Metadata
 import RPC
-import SQLPlan
+import Plans
 import SQLTypes
 import ShardClient
 import StorageModel

@@ -19,7 +19,7 @@ import PostgresSessions
 import PreparedStatements
 import ProtocolOperations
 import RPC
-import SQLPlan
+import SQLCatalog
 import SQLTypes
 import SessionCore
 import ShardClient

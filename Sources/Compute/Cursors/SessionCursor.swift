@@ -2,7 +2,7 @@ import CatalogAccess
 import EventLoop
 import Metadata
 import RowStreams
-import SQLPlan
+import Plans
 import SQLRoutines
 import SQLTree
 import SQLTypes

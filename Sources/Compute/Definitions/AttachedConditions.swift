@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Keeps the meaning of the conditions of policies, triggers and publications when what they name changes.

@@ -1,6 +1,6 @@
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// A function whose body must keep its meaning when what it names changes. See `StoredBody`.

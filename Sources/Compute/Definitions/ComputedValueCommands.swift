@@ -3,7 +3,7 @@ import Execution
 import KeyConstraints
 import Metadata
 import Planning
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTree
 import SQLTypes

@@ -3,7 +3,7 @@ import Execution
 import LocalSQL
 import Metadata
 import PreparedStatements
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import SessionModel

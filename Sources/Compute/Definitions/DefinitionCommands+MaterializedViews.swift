@@ -4,7 +4,7 @@ import Metadata
 import Planning
 import PreparedStatements
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

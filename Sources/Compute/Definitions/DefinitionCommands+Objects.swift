@@ -2,7 +2,7 @@ import EventLoop
 import Execution
 import LocalSQL
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel

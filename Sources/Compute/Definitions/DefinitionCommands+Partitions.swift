@@ -3,7 +3,7 @@ import Execution
 import Metadata
 import MetadataDecisions
 import Planning
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel

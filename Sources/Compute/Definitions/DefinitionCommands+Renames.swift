@@ -1,7 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Views and stored expressions follow the relations, functions and types that get another name or schema.

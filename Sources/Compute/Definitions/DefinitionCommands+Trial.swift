@@ -2,7 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import MetadataDecisions
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import TabletSQL

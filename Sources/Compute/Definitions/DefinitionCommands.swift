@@ -2,7 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import PreparedStatements
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTree
 import SQLTypes

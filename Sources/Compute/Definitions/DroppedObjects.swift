@@ -1,6 +1,6 @@
 import Metadata
 import MetadataDecisions
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The objects that some commands would drop, and the remaining definitions that name them.

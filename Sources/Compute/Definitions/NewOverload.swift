@@ -1,7 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Keeps views and stored expressions calling their function when another one gets the same name and would fit better.

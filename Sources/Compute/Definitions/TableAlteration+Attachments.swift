@@ -1,6 +1,6 @@
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Policies, triggers and publications that use a column which changes.

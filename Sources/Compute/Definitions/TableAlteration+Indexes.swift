@@ -1,7 +1,7 @@
 import Execution
 import Metadata
 import Planning
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Indexes whose expressions or condition read a column that changes.

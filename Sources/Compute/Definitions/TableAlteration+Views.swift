@@ -1,7 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Views keep their meaning, also materialized ones. Those that read the table get texts that do not depend on what has

@@ -1,7 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Keeps the meaning of the SQL that reads a view when CREATE OR REPLACE VIEW adds columns, which could widen a `*` or hide a name.

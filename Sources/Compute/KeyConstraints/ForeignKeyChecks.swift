@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Enforces foreign keys after a statement has changed rows, in its transaction.

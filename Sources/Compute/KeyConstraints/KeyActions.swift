@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Carries out ON DELETE and ON UPDATE, except for NO ACTION.

@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 
 /// Keeps the lookups of foreign keys until the catalog or a route changes.
 @LoopActor

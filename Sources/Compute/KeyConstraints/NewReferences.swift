@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Fails a statement of MySQL's dialect if its ON UPDATE actions return to its table and change a reference that it has just written.

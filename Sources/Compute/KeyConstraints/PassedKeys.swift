@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 
 /// Finds the rows that take over a key which another row loses by an UPDATE or a DELETE: see `CascadeOrder`.
 package struct PassedKeys {

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 
 /// A foreign key's action that a statement may cause.
 package struct PossibleAction: Hashable {

@@ -1,6 +1,6 @@
 import Metadata
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // Finds the rows in the way of ON CONFLICT and REPLACE. No value is locked before a row is, as in every other write. So an answer

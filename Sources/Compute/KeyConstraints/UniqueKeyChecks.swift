@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Enforces what a tablet cannot: deferrable keys, those that span the pieces of a table without a global index, NULLS NOT

@@ -1,6 +1,6 @@
 import Glibc
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTypes
 import SQLite

@@ -1,7 +1,7 @@
 import Cancellation
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTypes
 import SQLite

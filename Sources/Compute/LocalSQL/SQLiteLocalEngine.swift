@@ -1,6 +1,6 @@
 import Cancellation
 import EventLoop
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTypes
 import SQLite

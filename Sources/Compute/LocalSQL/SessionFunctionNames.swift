@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 
 /// The SQL functions that `LocalSessionFunctions` gets by name.
 enum SessionFunctionNames {

@@ -2,7 +2,7 @@ import EventLoop
 import Execution
 import Metadata
 import Planning
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel

@@ -2,7 +2,7 @@ import Coordination
 import EventLoop
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -1,7 +1,7 @@
 import LocalSQL
 import Metadata
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import ShardClient
 import TabletSQL

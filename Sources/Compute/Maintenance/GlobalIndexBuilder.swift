@@ -1,7 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import TableLocking

@@ -3,7 +3,7 @@ import Execution
 import Logging
 import Metadata
 import ProtocolOperations
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import SessionModel

@@ -5,7 +5,7 @@ import LocalSQL
 import Metadata
 import PreparedStatements
 import ProtocolStorage
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel

@@ -6,7 +6,7 @@ import MySQLParser
 import MySQLSessions
 import MySQLValues
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel

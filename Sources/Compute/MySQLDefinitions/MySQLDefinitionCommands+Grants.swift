@@ -2,7 +2,7 @@ import Execution
 import Metadata
 import MySQLSessions
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SystemCatalog

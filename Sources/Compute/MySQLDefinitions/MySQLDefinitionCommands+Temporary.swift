@@ -4,7 +4,7 @@ import MySQLParser
 import MySQLSessions
 import PreparedStatements
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

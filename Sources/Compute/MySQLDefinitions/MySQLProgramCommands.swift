@@ -4,7 +4,7 @@ import Metadata
 import MySQLParser
 import MySQLSessions
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SystemCatalog
 

@@ -7,7 +7,7 @@ import MySQLSessions
 import MySQLValues
 import Planning
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 

@@ -4,7 +4,7 @@ import Execution
 import Metadata
 import MySQLParser
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import TabletSQL

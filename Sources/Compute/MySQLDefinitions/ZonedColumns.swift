@@ -5,7 +5,7 @@ import MySQLParser
 import MySQLValues
 import Planning
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 

@@ -2,7 +2,7 @@ import Execution
 import Metadata
 import MySQLValues
 import PreparedStatements
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 

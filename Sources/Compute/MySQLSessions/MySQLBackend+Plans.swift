@@ -5,7 +5,7 @@ import MySQLParser
 import MySQLValues
 import Planning
 import PreparedStatements
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel

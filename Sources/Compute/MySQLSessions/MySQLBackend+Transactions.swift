@@ -7,7 +7,7 @@ import MySQLValues
 import MySQLWire
 import PreparedStatements
 import Running
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

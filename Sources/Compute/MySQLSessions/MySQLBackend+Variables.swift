@@ -4,7 +4,7 @@ import Metadata
 import MySQLParser
 import MySQLValues
 import MySQLWire
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import Settings
 

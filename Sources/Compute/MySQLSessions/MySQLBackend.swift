@@ -7,7 +7,7 @@ import MySQLParser
 import MySQLValues
 import MySQLWire
 import PreparedStatements
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTree
 import SQLTypes

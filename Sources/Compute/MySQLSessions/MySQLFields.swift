@@ -3,7 +3,7 @@ import Execution
 import Metadata
 import MySQLValues
 import MySQLWire
-import SQLPlan
+import SQLPlanner
 import SessionModel
 
 /// Describes the columns of results, and keeps the last description: clients repeat their statements.

@@ -2,7 +2,7 @@ import Execution
 import LocalSQL
 import MySQLValues
 import MySQLWire
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel

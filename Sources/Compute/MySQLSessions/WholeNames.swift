@@ -3,7 +3,7 @@ import Execution
 import Metadata
 import MySQLParser
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import Plans
 import SQLTree
 import SQLTypes
 

@@ -1,7 +1,7 @@
 import Cursors
 import EventLoop
 import Metadata
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import TransactionSteps

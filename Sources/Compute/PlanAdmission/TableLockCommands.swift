@@ -1,7 +1,7 @@
 import EventLoop
 import LoopPeers
 import Metadata
-import SQLPlan
+import Plans
 import SQLTree
 import SQLTypes
 import SessionCore

@@ -1,6 +1,6 @@
 import LocalSQL
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SessionCore
 
 /// The planners for a session's statements.

@@ -1,6 +1,6 @@
 import PreparedStatements
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Plans shared by statements that differ only in their literals.

@@ -5,7 +5,7 @@ import LocalSQL
 import PlanAdmission
 import PreparedStatements
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

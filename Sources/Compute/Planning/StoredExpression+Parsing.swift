@@ -1,6 +1,6 @@
 import MySQLParser
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// What needs the parsers, which the planner does not know.

@@ -1,7 +1,7 @@
 import EventLoop
 import KeyConstraints
 import Metadata
-import SQLPlan
+import Plans
 import SQLTree
 import SQLTypes
 import SessionModel

@@ -1,5 +1,5 @@
 import EventLoop
-import SQLPlan
+import Plans
 import SQLTree
 import SQLTypes
 import SessionModel

@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import Plans
 import SQLTypes
 
 /// Counts a loop's statements, also those of routines, by the way in which they use tables. Equal texts may mean other tables, so

@@ -4,7 +4,7 @@ import Metadata
 import MySQLValues
 import PlanAdmission
 import Planning
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

@@ -2,7 +2,7 @@ import Cursors
 import EventLoop
 import Metadata
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

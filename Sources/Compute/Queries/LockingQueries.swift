@@ -2,7 +2,7 @@ import ClusterTransactions
 import EventLoop
 import PlanAdmission
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import SessionModel

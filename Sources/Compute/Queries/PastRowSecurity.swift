@@ -3,7 +3,7 @@ import EventLoop
 import Metadata
 import Planning
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -1,7 +1,7 @@
 import ClusterTransactions
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

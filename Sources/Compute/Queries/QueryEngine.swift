@@ -1,7 +1,7 @@
 import ClusterTransactions
 import EventLoop
 import PlanAdmission
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

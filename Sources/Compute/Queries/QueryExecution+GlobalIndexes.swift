@@ -1,7 +1,7 @@
 import ClusterTransactions
 import Metadata
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -2,7 +2,7 @@ import ClusterTransactions
 import EventLoop
 import Metadata
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

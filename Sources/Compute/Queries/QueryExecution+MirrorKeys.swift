@@ -1,6 +1,6 @@
 import Metadata
 import PlanAdmission
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

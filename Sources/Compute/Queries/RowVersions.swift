@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -1,7 +1,7 @@
 import EventLoop
 import Metadata
 import PreparedStatements
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import ShardClient

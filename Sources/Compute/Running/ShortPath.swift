@@ -3,7 +3,7 @@ import Metadata
 import PlanAdmission
 import PreparedStatements
 import Queries
-import SQLPlan
+import SQLAnalysis
 import SQLTree
 import SQLTypes
 import SessionCore

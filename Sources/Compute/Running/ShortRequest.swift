@@ -2,7 +2,7 @@ import EventLoop
 import Metadata
 import PreparedStatements
 import Queries
-import SQLPlan
+import SQLAnalysis
 import SQLTree
 import SQLTypes
 import SessionCore

@@ -1,5 +1,5 @@
 import PreparedStatements
-import SQLPlan
+import SQLAnalysis
 import SQLTree
 import SQLTypes
 import SessionCore

@@ -5,7 +5,7 @@ import Planning
 import PreparedStatements
 import Queries
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTree
 import SQLTypes

@@ -1,6 +1,6 @@
 import EventLoop
 import PreparedStatements
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import SessionModel

@@ -4,7 +4,7 @@ import PreparedStatements
 import Queries
 import RowStreams
 import Running
-import SQLPlan
+import Plans
 import SQLTree
 import SQLTypes
 import SessionCore

@@ -1,5 +1,5 @@
 import EventLoop
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The values of a running statement's `FrozenReads`. They are compared when a trigger or function returns, so a routine may

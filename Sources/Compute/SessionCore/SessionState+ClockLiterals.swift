@@ -1,6 +1,6 @@
 import Metadata
 import PreparedStatements
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SessionModel
 

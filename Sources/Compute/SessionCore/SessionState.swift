@@ -5,7 +5,7 @@ import LocalSQL
 import LoopPeers
 import Metadata
 import NameLookup
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionModel
 import Settings

@@ -4,7 +4,7 @@ import EventLoop
 import KeyConstraints
 import LoopPeers
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTypes
 import Settings

@@ -5,7 +5,7 @@ import Metadata
 import MySQLValues
 import PreparedStatements
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTypes
 import ShardClient

@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLOptimizer
 import SQLTypes
 import SessionModel
 import TransactionModel

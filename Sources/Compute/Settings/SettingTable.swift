@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLOptimizer
 import SQLTypes
 
 /// All session settings: those that affect Kunlog, and those of PostgreSQL that drivers and dumps set but that have no

@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import Plans
 import SQLTypes
 
 /// Words a shard's report of a violated constraint as PostgreSQL does, with the names from the catalog.

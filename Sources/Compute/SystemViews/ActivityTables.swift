@@ -3,7 +3,7 @@ import Execution
 import Metadata
 import OperationsWire
 import ProtocolOperations
-import SQLPlan
+import Plans
 import SQLTypes
 import Settings
 

@@ -3,7 +3,7 @@ import EventLoop
 import Execution
 import Metadata
 import ProtocolOperations
-import SQLPlan
+import Plans
 import SQLRoutines
 import SQLTypes
 

@@ -3,7 +3,7 @@ import Execution
 import Metadata
 import MetadataAudit
 import MetadataWire
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import Settings

@@ -1,6 +1,6 @@
 import EventLoop
 import Execution
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 

@@ -1,7 +1,7 @@
 import EventLoop
 import Execution
 import ProtocolOperations
-import SQLPlan
+import Plans
 import SQLTypes
 import SQLite
 import SessionCore

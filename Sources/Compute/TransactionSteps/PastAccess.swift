@@ -1,6 +1,6 @@
 import EventLoop
 import Metadata
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import Plans
 
 /// Tells whether stored SQL still means what it meant at the moment of `kunlog.as_of`. It runs with the present functions, views and
 /// memberships. Bodies of functions are only text, so this follows names, and errs on the side of a change.

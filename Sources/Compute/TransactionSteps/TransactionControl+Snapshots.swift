@@ -1,6 +1,6 @@
 import ClusterTransactions
 import Metadata
-import SQLPlan
+import Plans
 import SQLRoutines
 import SQLTree
 import SQLTypes

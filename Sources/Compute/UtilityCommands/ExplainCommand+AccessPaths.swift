@@ -1,6 +1,6 @@
 import Execution
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import SessionModel

@@ -3,7 +3,7 @@ import Metadata
 import MySQLParser
 import PreparedStatements
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

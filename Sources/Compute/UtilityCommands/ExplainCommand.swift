@@ -3,7 +3,7 @@ import Execution
 import MySQLParser
 import PreparedStatements
 import RowStreams
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionCore

@@ -1,6 +1,6 @@
 import Metadata
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The rows of MySQL's EXPLAIN: one for each table, which says how a shard finds that table's rows.

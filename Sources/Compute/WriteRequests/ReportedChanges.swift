@@ -1,7 +1,7 @@
 import EventLoop
 import Metadata
 import RowStreams
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import SessionModel

@@ -3,7 +3,7 @@ import EventLoop
 import KeyConstraints
 import Metadata
 import PlanAdmission
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import ShardClient

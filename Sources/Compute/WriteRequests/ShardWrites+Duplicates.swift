@@ -2,7 +2,7 @@ import KeyConstraints
 import LocalSQL
 import Metadata
 import MetadataDecisions
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -1,4 +1,4 @@
-import SQLPlan
+import Plans
 import SessionCore
 import ShardClient
 

@@ -1,4 +1,4 @@
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import ShardClient

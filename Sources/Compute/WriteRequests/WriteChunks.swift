@@ -1,7 +1,7 @@
 import Coordination
 import Metadata
 import PreparedStatements
-import SQLPlan
+import Plans
 import SQLTypes
 import StorageModel
 

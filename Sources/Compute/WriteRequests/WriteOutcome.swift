@@ -2,7 +2,7 @@ import EventLoop
 import KeyConstraints
 import Metadata
 import RowStreams
-import SQLPlan
+import Plans
 import SQLTypes
 import SessionCore
 import SessionModel

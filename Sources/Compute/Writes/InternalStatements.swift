@@ -2,7 +2,7 @@ import EventLoop
 import Metadata
 import Planning
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 import SessionCore

@@ -1,6 +1,6 @@
 import Coordination
 import Metadata
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 
 // A statement fails if a row that it wants has gone to another tablet meanwhile. PostgreSQL's partitions do the same. Pieces must

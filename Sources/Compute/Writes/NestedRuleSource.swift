@@ -1,7 +1,7 @@
 import EventLoop
 import Metadata
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 import SessionCore

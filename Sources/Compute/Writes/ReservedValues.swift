@@ -1,7 +1,7 @@
 import CatalogAccess
 import KeyConstraints
 import Metadata
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 
 /// The AUTO_INCREMENT values that InnoDB would reserve for a statement: one for each row of VALUES, and otherwise

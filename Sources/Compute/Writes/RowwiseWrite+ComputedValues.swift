@@ -1,6 +1,6 @@
 import Metadata
 import Queries
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 
 extension RowwiseWrite {

@@ -1,6 +1,6 @@
 import KeyConstraints
 import Metadata
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 

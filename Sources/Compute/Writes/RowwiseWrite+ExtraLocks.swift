@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import SessionModel

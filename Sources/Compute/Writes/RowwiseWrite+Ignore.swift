@@ -1,6 +1,6 @@
 import KeyConstraints
 import Metadata
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -1,6 +1,6 @@
 import Metadata
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 

@@ -1,5 +1,5 @@
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -3,7 +3,7 @@ import Metadata
 import PlanAdmission
 import Queries
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import WriteRequests

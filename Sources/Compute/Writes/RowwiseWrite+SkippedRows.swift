@@ -1,7 +1,7 @@
 import Metadata
 import Queries
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 
 extension RowwiseWrite {

@@ -3,7 +3,7 @@ import KeyConstraints
 import Metadata
 import Queries
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 import SessionCore

@@ -2,7 +2,7 @@ import EventLoop
 import Metadata
 import Queries
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 import SessionCore

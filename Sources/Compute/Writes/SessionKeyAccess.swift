@@ -4,7 +4,7 @@ import Metadata
 import Planning
 import Queries
 import PlanAdmission
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import ShardClient

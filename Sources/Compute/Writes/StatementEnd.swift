@@ -3,7 +3,7 @@ import KeyConstraints
 import Metadata
 import Planning
 import PlanAdmission
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 import SessionCore

@@ -2,7 +2,7 @@ import EventLoop
 import Metadata
 import PlanAdmission
 import Planning
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 import SessionCore

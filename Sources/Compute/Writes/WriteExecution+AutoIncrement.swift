@@ -2,7 +2,7 @@ import CatalogAccess
 import EventLoop
 import Metadata
 import Planning
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import ShardClient

@@ -1,7 +1,7 @@
 import EventLoop
 import KeyConstraints
 import RowStreams
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import SessionModel

@@ -1,6 +1,6 @@
 import KeyConstraints
 import PreparedStatements
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import ShardClient

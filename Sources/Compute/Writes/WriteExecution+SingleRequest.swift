@@ -1,7 +1,7 @@
 import KeyConstraints
 import Metadata
 import PreparedStatements
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import WriteRequests
 

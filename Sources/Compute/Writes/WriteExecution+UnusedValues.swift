@@ -2,7 +2,7 @@ import CatalogAccess
 import EventLoop
 import KeyConstraints
 import Metadata
-import SQLPlan
+import SQLAnalysis
 import SQLTypes
 import SessionCore
 import ShardClient

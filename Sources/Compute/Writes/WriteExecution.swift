@@ -5,7 +5,7 @@ import Metadata
 import PlanAdmission
 import Planning
 import Queries
-import SQLPlan
+import SQLAnalysis
 import SQLRoutines
 import SQLTypes
 import SessionCore

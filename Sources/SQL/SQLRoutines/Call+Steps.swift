@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 

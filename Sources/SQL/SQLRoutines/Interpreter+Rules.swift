@@ -1,6 +1,6 @@
 import Metadata
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 

@@ -1,6 +1,6 @@
 import Metadata
 import SQLTree
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// A trigger for one event on one relation.

@@ -2,7 +2,7 @@ import Metadata
 import MySQLParser
 import MySQLValues
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 

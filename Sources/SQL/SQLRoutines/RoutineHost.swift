@@ -1,7 +1,7 @@
 import Metadata
 import MySQLParser
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 import SQLTypes
 

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 
 /// The triggers that a statement's writes may fire.
 package struct TriggersOfWrites {

@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// A row of a system relation by column name; columns that are not set get their neutral value.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The whole relations that a query has read, for its next use of them.

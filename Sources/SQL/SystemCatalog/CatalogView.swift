@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The objects of an image that the system catalog lists for a session, ordered by oid.

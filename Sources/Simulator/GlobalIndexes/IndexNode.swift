@@ -1,6 +1,6 @@
 import Coordination
 import Metadata
-import SQLPlan
+import Plans
 import SQLTypes
 
 /// One life of a compute node in the `IndexWorld`, with writers, a reader and a builder.

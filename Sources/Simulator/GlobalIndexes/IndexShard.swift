@@ -1,6 +1,6 @@
 import Coordination
 import Metadata
-import SQLPlan
+import Plans
 import SQLTypes
 
 /// A row, an entry or a key: small integers and NULL.

@@ -1,6 +1,6 @@
 import Coordination
 import Metadata
-import SQLPlan
+import Plans
 
 /// A transaction of the `IndexWorld`. Every commit takes two phases, so an index of the metadata log serves as a snapshot.
 final class IndexTransaction {

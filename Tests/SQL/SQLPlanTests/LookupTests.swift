@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import TabletSQL
 import Testing

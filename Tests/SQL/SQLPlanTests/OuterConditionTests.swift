@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 import Testing
 
 /// Conditions within a subquery over the outer query's columns alone; the answers are PostgreSQL 15's.

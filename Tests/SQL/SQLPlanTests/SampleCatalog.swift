@@ -1,7 +1,7 @@
 import HashTreeCollections
 import Metadata
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// An image with a few tables on two shards.

@@ -1,7 +1,7 @@
 import MySQLValues
 import Metadata
 import SQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SQLite
 import SystemCatalog

@@ -3,7 +3,7 @@ import MySQLValues
 import PreparedStatements
 import RowStreams
 import Running
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTree
 import SQLTypes

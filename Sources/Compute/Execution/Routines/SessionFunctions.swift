@@ -4,7 +4,7 @@ import LocalSQL
 import Metadata
 import MySQLValues
 import Queries
-import SQLPlan
+import SQLPlanner
 import SQLRoutines
 import SQLTypes
 import SessionCore

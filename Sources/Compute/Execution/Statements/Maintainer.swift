@@ -1,7 +1,7 @@
 import EventLoop
 import Metadata
 import OperationsWire
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionModel
 

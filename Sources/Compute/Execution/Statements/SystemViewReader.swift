@@ -1,5 +1,5 @@
 import EventLoop
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 import SessionCore
 

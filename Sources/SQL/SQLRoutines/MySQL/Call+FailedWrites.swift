@@ -1,6 +1,6 @@
 import MySQLParser
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 
 // Within a function or trigger, MySQL does not roll back a statement whose error a handler catches.

@@ -1,7 +1,7 @@
 import Metadata
 import MySQLParser
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 
 /// What a run of one of MySQL's stored programs has beyond its variables.

@@ -1,7 +1,7 @@
 import Metadata
 import MySQLParser
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTree
 
 // Stored aggregates, and functions with OUT parameters. The planner's `StoredFunctions` describes their arguments.

@@ -1,6 +1,6 @@
 import Metadata
 import MySQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Definitions as PostgreSQL prints them, with names as the session's search path requires.

@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Names of relations in the texts of definitions: `'orders_id_seq'::regclass`.

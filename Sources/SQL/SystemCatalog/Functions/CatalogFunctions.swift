@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// PostgreSQL's functions that read the catalog. The compute node registers each under its SQLite name (`pg_catalog_…`)

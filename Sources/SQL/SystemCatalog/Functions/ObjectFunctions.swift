@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The catalog functions that find one object, or tell one fact about it. They return NULL for NULL.

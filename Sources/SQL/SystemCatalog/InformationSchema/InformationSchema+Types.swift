@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // Domains, composite types and collations, and the types of columns and parameters.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // The views whose names end in `_usage`. A row is shown to the owner of the object that is used.

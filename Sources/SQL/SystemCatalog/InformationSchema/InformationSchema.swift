@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The rows of `information_schema`, defined by the SQL standard and filled as in PostgreSQL.

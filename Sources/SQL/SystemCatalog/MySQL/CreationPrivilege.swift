@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// MySQL's privileges to create certain objects. PostgreSQL's grants lack them, so they are access settings of the role.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // `user_privileges`, `schema_privileges`, `table_privileges` and `column_privileges`.

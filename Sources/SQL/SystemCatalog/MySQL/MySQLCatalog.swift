@@ -1,6 +1,6 @@
 import Metadata
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The rows of `MySQLSchema`'s relations.

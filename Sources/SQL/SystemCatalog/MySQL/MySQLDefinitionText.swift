@@ -1,7 +1,7 @@
 import Metadata
 import MySQLParser
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Definitions in MySQL's syntax, as SHOW CREATE TABLE prints them.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 
 /// A foreign key as MySQL's catalog shows it. The referenced table may be missing.
 struct MySQLForeignKey {

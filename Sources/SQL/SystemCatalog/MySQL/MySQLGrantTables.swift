@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// One user's rows in `mysql.user`, `mysql.db` and the other grant tables.

@@ -1,6 +1,6 @@
 import Metadata
 import MySQLValues
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// A table's partitions and subpartitions, as SHOW CREATE TABLE and `information_schema.partitions` describe them.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Access privileges as text: `grantee=letters/grantor`, where `*` after a letter allows to grant it further.

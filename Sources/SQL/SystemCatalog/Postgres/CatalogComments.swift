@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// `pg_description`, `pg_shdescription` and the functions that read them.

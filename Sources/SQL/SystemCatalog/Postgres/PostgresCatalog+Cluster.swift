@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // Relations of the cluster rather than of tables: databases, roles, settings, and fixed rows.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // pg_namespace, pg_class, pg_attribute, pg_attrdef, pg_inherits, pg_partitioned_table, pg_rewrite, pg_sequence.

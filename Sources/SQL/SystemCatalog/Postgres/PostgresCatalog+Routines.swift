@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // pg_proc, pg_aggregate, pg_cast, and the operators and collations of users.

@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // pg_ts_config and its kin. All their objects are built in.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 // pg_type, pg_range, pg_enum and pg_extension.

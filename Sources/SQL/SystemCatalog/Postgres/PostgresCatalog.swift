@@ -1,4 +1,4 @@
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The rows of `pg_catalog`, with the oids, names and columns of PostgreSQL 15.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// A statistics object as `pg_statistic_ext` and its functions show it.

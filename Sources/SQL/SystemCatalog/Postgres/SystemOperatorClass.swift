@@ -1,5 +1,5 @@
 import CatalogLists
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// `pg_opclass`, and which class the key of an index has (`pg_index.indclass`).

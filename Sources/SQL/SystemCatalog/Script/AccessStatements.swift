@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The statements of a `SchemaScript` about roles, owners and privileges.

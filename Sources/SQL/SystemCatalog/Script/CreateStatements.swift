@@ -1,6 +1,6 @@
 import Metadata
 import MySQLParser
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The statements of a `SchemaScript` that define objects other than tables and roles.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Orders the objects in a database's schemas so that each comes after its dependencies.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// The SQL form of an object's description. The switches have no default, so the compiler names a part without SQL.

@@ -1,5 +1,5 @@
 import Metadata
-import SQLPlan
+import SQLPlanner
 import SQLTypes
 
 /// Some tables with all that belongs to them: the part of a `SchemaScript` that restores them into another database.

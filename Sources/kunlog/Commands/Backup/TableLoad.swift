@@ -2,7 +2,7 @@ import CommandSupport
 import Definitions
 import Imports
 import Metadata
-import SQLPlan
+import SQLCatalog
 import SQLTypes
 import SystemCatalog
 

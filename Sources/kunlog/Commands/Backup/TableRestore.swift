@@ -9,7 +9,7 @@ import MetadataAudit
 import MetadataClient
 import Passwords
 import Reports
-import SQLPlan
+import SQLCatalog
 import SQLTypes
 import SystemCatalog
 

@@ -10,7 +10,7 @@ import MetadataClient
 import PostgresSessions
 import PostgresWire
 import PreparedStatements
-import SQLPlan
+import SQLOptimizer
 import SQLTypes
 import SessionCore
 import SessionModel

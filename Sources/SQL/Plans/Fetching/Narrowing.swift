@@ -1,0 +1,97 @@
+import SQLTypes
+
+/// How an input of the compute node can do with a part of its rows. `FetchSchedule` decides what is used.
+package struct Narrowing: Sendable {
+  /// How well a condition finds rows; the best is first.
+  package enum Access: Sendable, Comparable {
+    case unique
+    /// By the first column of the key in whose order the rows are stored.
+    case clustered
+    case indexed
+    /// By a later column of an index, if other links give the earlier ones.
+    case following
+    case scanned
+
+    /// The work for a row, in rows of a scan.
+    package var cost: Double { self == .clustered ? 1 : 4 }
+  }
+
+  /// Only rows whose value in a column is among those of another input matter.
+  package struct Link: Sendable {
+    /// The other input and its column.
+    package var source: Int
+    package var sourceColumn: Int
+    /// The column as SQLite compares it, and its name for EXPLAIN.
+    package var sql: String
+    package var name: String
+    package var type: SQLType
+    package var access: Access
+    /// The different values in the column.
+    package var distinctValues: Double
+    /// Set if the column is a partition key.
+    package var partitioning: (tree: PartitionTree, column: Int)?
+    /// The global indexes that begin with the column.
+    package var searches: [EntrySearch] = []
+
+    package init(
+      source: Int, sourceColumn: Int, sql: String, name: String, type: SQLType, access: Access, distinctValues: Double,
+      partitioning: (tree: PartitionTree, column: Int)? = nil, searches: [EntrySearch] = []
+    ) {
+      (self.source, self.sourceColumn, self.sql) = (source, sourceColumn, sql)
+      (self.name, self.type, self.access) = (name, type, access)
+      (self.distinctValues, self.partitioning, self.searches) = (distinctValues, partitioning, searches)
+    }
+  }
+
+  /// The query's first rows come from the first rows of this input.
+  package struct Prefix: Sendable {
+    /// ` ORDER BY …`, if there is an order.
+    package var sql: String
+    package var order: [MergeKey]
+    package var limit: PlanParameter
+    package var offset: PlanParameter?
+
+    package init(sql: String, order: [MergeKey], limit: PlanParameter, offset: PlanParameter? = nil) {
+      (self.sql, self.order, self.limit) = (sql, order, limit)
+      self.offset = offset
+    }
+  }
+
+  /// From statistics, for the input's own conditions.
+  package struct Estimate: Sendable {
+    package var tableRows: Double
+    /// The rows that meet them, and the work to find those.
+    package var rows: Double
+    package var cost: Double
+
+    package init(tableRows: Double, rows: Double, cost: Double) {
+      (self.tableRows, self.rows, self.cost) = (tableRows, rows, cost)
+    }
+  }
+
+  /// For the input's own conditions; nil if it has none.
+  package var filter: Access?
+  package var estimate: Estimate?
+  /// An island does all its work before its first row, so a trial would not be cheap.
+  package var isIsland = false
+  /// Set if it waits for one of the `LaterBranches`.
+  package var branch: Int?
+  package var links: [Link] = []
+  package var prefix: Prefix?
+
+  package init(
+    filter: Access? = nil, estimate: Estimate? = nil, isIsland: Bool = false, branch: Int? = nil, links: [Link] = [],
+    prefix: Prefix? = nil
+  ) {
+    (self.filter, self.estimate, self.isIsland) = (filter, estimate, isIsland)
+    (self.branch, self.links, self.prefix) = (branch, links, prefix)
+  }
+
+  func bound(_ values: [StoredValue]) -> Narrowing {
+    guard var prefix else { return self }
+    (prefix.limit, prefix.offset) = (prefix.limit.bound(values), prefix.offset?.bound(values))
+    var bound = self
+    bound.prefix = prefix
+    return bound
+  }
+}

@@ -1,0 +1,22 @@
+import Metadata
+import SQLTypes
+
+/// What the analysis must know about a table's indexes. A later stage answers, because it chooses the access paths.
+package protocol IndexFacts: SendableMetatype {
+  init(_ table: TableDefinition, _ id: Int, _ rangeTable: RangeTable, _ planner: Planner)
+
+  /// Whether the value is a key of an index that has all rows, which may then give its order.
+  func isIndexed(_ value: TypedExpression) -> Bool
+
+  /// Whether the condition bounds a key of an index by values that are the same for all rows, even if they are volatile.
+  func isSearchable(by condition: TypedExpression, _ rangeTable: RangeTable) -> Bool
+
+  /// Whether an index gives the rows that meet the conditions in the order of the key.
+  func givesOrder(of key: SortKey, where conjuncts: [TypedExpression], _ rangeTable: RangeTable) -> Bool
+
+  /// The tablets that may have rows which meet the conditions.
+  static func tablets(
+    of table: TableDefinition, _ id: Int, where conjuncts: [TypedExpression], _ rangeTable: RangeTable,
+    _ planner: Planner
+  ) -> RelationAccess
+}

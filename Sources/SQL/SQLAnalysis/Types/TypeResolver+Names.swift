@@ -1,0 +1,287 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+// Type names, and names of oid types.
+extension TypeResolver {
+  /// The type with a name, including its modifier: 42704 if there is none.
+  package func type(_ name: TypeName) throws(SQLError) -> SQLType {
+    let words = name.name
+    try analyzer.lookUp(schema: words.dropLast().last, at: name.location)
+    if let type = try userType(name) { return type }
+    if let type = try rowType(name) { return type }
+    guard let last = words.last, words.count == 1 || words[0] == "pg_catalog" else {
+      throw failure(
+        .undefinedObject, "type \"\(words.joined(separator: "."))\" does not exist", at: name.location)
+    }
+    // An unqualified "char" must have been written in quotes: CHAR is pg_catalog.bpchar.
+    guard var type = ["char": .char, TypeName.trimmedCharacters: .bpchar][last] ?? SQLType.named(last),
+      !type.isOfExtension
+    else {
+      throw failure(.undefinedObject, "type \"\(last)\" does not exist", at: name.location)
+    }
+    type = transactionIDs.available(type)
+    if type.isOfLevel17 {
+      try requireLevel(FeatureLevel.textSearch, for: "type \(last)", at: name.location)
+    }
+    if (type.elementType ?? type) == .lsn {
+      try requireLevel(FeatureLevel.streams, for: "type \(last)", at: name.location)
+    }
+    type.modifier = try modifier(type, name)
+    if last != TypeName.trimmedCharacters { type = blanks.keeping(type) }
+    if type != type.forClients { try requireLevel(FeatureLevel.mysqlTables, for: "this type", at: name.location) }
+    if type.category == .pseudo,
+      ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0
+    {
+      throw failure(.undefinedObject, "type \"\(last)\" cannot be used here", at: name.location)
+    }
+    guard name.arrayDimensions > 0 else { return type }
+    guard let array = type.arrayType else {
+      throw failure(.undefinedObject, "type \"\(last)[]\" does not exist", at: name.location)
+    }
+    return array
+  }
+
+  /// The type of a table's rows, for `NULL::orders`; nil if there is no such table.
+  private func rowType(_ name: TypeName) throws(SQLError) -> SQLType? {
+    guard let last = name.name.last, SQLType.named(last) == nil,
+      case .relation(let relation)? = try analyzer.findRelation(
+        RelationName(schema: name.name.dropLast().last, name: last, location: name.location)),
+      let type = planner.image.rowType(of: relation.id)
+    else { return nil }
+    if case .table(let table) = relation { analyzer.use(table) }
+    analyzer.noteName { $0.rowTypes[name.location] = relation.id }
+    return name.arrayDimensions > 0 ? type.arrayType : type
+  }
+
+  /// A type that users have defined, or the array type `_name`; nil if there is none of that name.
+  private func userType(_ name: TypeName) throws(SQLError) -> SQLType? {
+    guard !planner.image.types.isEmpty || !planner.image.extensions.isEmpty, let last = name.name.last else {
+      return nil
+    }
+    let isBuiltIn = SQLType.named(last)?.isOfExtension == false
+    // Stored texts leave out the schema `public`. The search path finds temporary types, and those of earlier versions' texts.
+    let path =
+      (analyzer.readsStoredText ? ["pg_catalog", "public"] : []) + analyzer.effectiveSearchPath
+      + (analyzer.mayReadStoredText ? ["public"] : [])
+    for schema in name.name.count > 1 ? [name.name[name.name.count - 2]] : path {
+      if schema == "pg_catalog", isBuiltIn { return nil }
+      guard var found = userType(last, in: schema) else { continue }
+      if found.isOfExtension { found.modifier = try modifier(found, name) }
+      guard name.modifiers.isEmpty || found.isOfExtension else {
+        throw failure(.syntaxError, "type modifier is not allowed for type \"\(last)\"", at: name.location)
+      }
+      analyzer.noteName { $0.types[name.location] = (schema, last) }
+      return name.arrayDimensions > 0 ? found.arrayType : found
+    }
+    return nil
+  }
+
+  private func userType(_ name: String, in schema: String) -> SQLType? {
+    guard let schemaID = planner.image.schema(named: schema)?.id else { return nil }
+    if let type = SQLType.named(name), type.isOfExtension {
+      let isInstalled = planner.image.extensions.values.contains {
+        $0.name == type.extensionName && $0.schemaID == schemaID
+      }
+      return isInstalled ? planner.image.extensionType(type, in: schemaID) : nil
+    }
+    let isArray = name.hasPrefix("_") && planner.image.type(named: name, in: schemaID) == nil
+    guard let type = planner.image.type(named: isArray ? String(name.dropFirst()) : name, in: schemaID) else {
+      return nil
+    }
+    let described = planner.image.described(SQLType(oid: type.id.rawValue))
+    use(described)
+    return isArray ? described.arrayType : described
+  }
+
+  /// Records that the plan depends on a user's type.
+  func use(_ type: SQLType) {
+    guard type.definition != nil, type.oid >= SQLType.firstUserOID else { return }
+    let id = ObjectID(rawValue: (type.isArray ? type.elementType ?? type : type).oid)
+    analyzer.dependencies.types[id] = planner.image.versions[id]
+  }
+
+  private func modifier(_ type: SQLType, _ name: TypeName) throws(SQLError) -> Int32 {
+    var numbers: [Int] = []
+    for expression in name.modifiers {
+      var inner = expression
+      if case .cast(let value, _, _) = inner { inner = value }
+      var sign = 1
+      if case .binary(["-"], nil, let operand, _) = inner { (sign, inner) = (-1, operand) }
+      guard case .constant(.integer(let number), _) = inner else {
+        throw failure(
+          .syntaxError, "type modifiers must be simple constants or identifiers",
+          at: expressions.location(expression, name.location))
+      }
+      numbers.append(sign * Int(number))
+    }
+    guard !numbers.isEmpty else { return -1 }
+    switch type.oid {
+    case SQLType.varchar.oid, SQLType.bpchar.oid:
+      return try lengthModifier(type, numbers, at: name.location)
+    case SQLType.int8.oid where numbers == [Int(SQLType.unsignedBigint.modifier)]:
+      try requireLevel(FeatureLevel.applications, for: "this type", at: name.location)
+      return SQLType.unsignedBigint.modifier
+    case SQLType.numeric.oid:
+      return try numericModifier(numbers, at: name.location)
+    case SQLType.time.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid, SQLType.timetz.oid:
+      guard numbers[0] >= 0 else {
+        throw failure(
+          .invalidParameterValue,
+          "\(type.entry?.name.uppercased() ?? "")(\(numbers[0])) precision must not be negative",
+          at: name.location)
+      }
+      return Int32(min(numbers[0], 6))
+    case SQLType.interval.oid:
+      // The grammar returns the mask of fields first, then the fractional second digits.
+      let digits = numbers.count > 1 ? min(max(numbers[1], 0), 6) : 0xffff
+      return Int32(truncatingIfNeeded: (numbers[0] & 0x7fff) << 16 | digits)
+    default:
+      guard let limit = type.entry?.form?.maximumModifier else {
+        throw failure(
+          .syntaxError, "type modifier is not allowed for type \"\(type.entry?.name ?? "")\"", at: name.location)
+      }
+      guard numbers.count == 1, (1...limit).contains(numbers[0]) else {
+        throw failure(
+          .invalidParameterValue, "length for type \(type.displayName) must be between 1 and \(limit)",
+          at: name.location)
+      }
+      return Int32(numbers[0])
+    }
+  }
+
+  private func lengthModifier(
+    _ type: SQLType, _ numbers: [Int], at location: SourceLocation
+  ) throws(SQLError) -> Int32 {
+    let name = type.oid == SQLType.varchar.oid ? "varchar" : "char"
+    guard numbers.count == 1 else {
+      throw failure(.invalidParameterValue, "invalid type modifier", at: location)
+    }
+    guard numbers[0] >= 1 else {
+      throw failure(.invalidParameterValue, "length for type \(name) must be at least 1", at: location)
+    }
+    guard numbers[0] <= 10_485_760 else {
+      throw failure(.invalidParameterValue, "length for type \(name) cannot exceed 10485760", at: location)
+    }
+    return SQLType.lengthModifier(numbers[0])
+  }
+
+  private func numericModifier(_ numbers: [Int], at location: SourceLocation) throws(SQLError) -> Int32 {
+    guard numbers.count <= 2 else {
+      throw failure(.invalidParameterValue, "invalid NUMERIC type modifier", at: location)
+    }
+    guard (1...1000).contains(numbers[0]) else {
+      throw failure(
+        .invalidParameterValue, "NUMERIC precision \(numbers[0]) must be between 1 and 1000", at: location)
+    }
+    let scale = numbers.count > 1 ? numbers[1] : 0
+    guard (-1000...1000).contains(scale) else {
+      throw failure(
+        .invalidParameterValue, "NUMERIC scale \(scale) must be between -1000 and 1000", at: location)
+    }
+    return SQLType.numericModifier(precision: numbers[0], scale: scale)
+  }
+
+  // MARK: - regclass and similar types
+
+  /// The oid for a literal of type regclass, regtype, …; nil for a type that only the compute node can resolve.
+  func registeredConstant(
+    _ literal: String, _ target: SQLType, at location: SourceLocation
+  ) throws(SQLError) -> TypedExpression? {
+    func oid(_ value: UInt32) -> TypedExpression { .constant(.integer(Int64(value)), target.base) }
+    if literal == "-" { return oid(0) }
+    if let number = UInt32(literal) { return oid(number) }
+    switch target.oid {
+    case SQLType.regclass.oid:
+      let name = try qualifiedName(literal, at: location)
+      let relation = RelationName(
+        schema: name.count > 1 ? name[name.count - 2] : nil, name: name[name.count - 1], location: location)
+      guard let found = try analyzer.findRelation(relation) else { throw analyzer.noRelation(relation) }
+      return oid(found.oid)
+    case SQLType.regproc.oid, SQLType.regprocedure.oid:
+      do throws(SQLError) {
+        let found = try planner.functionOID(named: literal, as: target)
+        if let name = planner.names.routine(found)?.name {
+          analyzer.dependencies.functions[name] = planner.image.functions(named: name)
+        }
+        return oid(found)
+      } catch {
+        throw error.at(position(location))
+      }
+    case SQLType.regtype.oid:
+      let known = SQLType.named(literal) ?? SQLType.named(String(literal.split(separator: ".").last ?? ""))
+      let own = known?.isOfExtension != false || literal.contains(".") ? planner.names.userType(named: literal) : nil
+      guard let type = own ?? known else {
+        throw failure(.undefinedObject, "type \"\(literal)\" does not exist", at: location)
+      }
+      use(type)
+      return oid(type.oid)
+    case SQLType.regnamespace.oid:
+      let name = try qualifiedName(literal, at: location)[0]
+      guard let schema = schemaOID(name) else {
+        throw failure(.invalidSchemaName, "schema \"\(name)\" does not exist", at: location).about(name)
+      }
+      analyzer.dependencies.registered[ObjectID(rawValue: schema)] =
+        planner.image.schemas[ObjectID(rawValue: schema)]?.name
+      return oid(schema)
+    case SQLType.regrole.oid:
+      let name = try qualifiedName(literal, at: location)[0]
+      guard let role = planner.image.role(named: name) else {
+        throw failure(.undefinedObject, "role \"\(name)\" does not exist", at: location).caused(by: .roleName)
+      }
+      analyzer.dependencies.registered[role.id] = planner.image.roles[role.id]?.name
+      return oid(role.id.rawValue)
+    default: return nil
+    }
+  }
+
+  /// Adds the objects that such a literal, or an array of them, names to `ResolvedNames.constants`.
+  func noteObjects(in literal: String, of type: SQLType) {
+    let element = type.elementType ?? type
+    guard element.isRegistered else { return }
+    for case let name? in type.isRegistered ? [literal] : (try? ArrayText.parse(literal).texts) ?? [] {
+      guard case .constant(.integer(let number), _)? = try? registeredConstant(name, element, at: -1),
+        let oid = UInt32(exactly: number), oid >= SQLType.firstUserOID || element.oid == SQLType.regnamespace.oid
+      else { continue }
+      analyzer.noteName { $0.constants.insert(oid) }
+    }
+  }
+
+  /// A schema's oid, including system schemas.
+  func schemaOID(_ name: String) -> UInt32? {
+    if let schema = planner.image.schema(named: name) { return schema.id.rawValue }
+    return CatalogOID.schemas[name]
+  }
+
+  /// Splits `"A b".c` into its parts, with unquoted ones in lower case.
+  func qualifiedName(_ text: String, at location: SourceLocation) throws(SQLError) -> [String] {
+    var parts: [String] = []
+    var current = ""
+    var isQuoted = false
+    var wasQuoted = false
+    var characters = text.unicodeScalars.makeIterator()
+    var pending = characters.next()
+    while let character = pending {
+      pending = characters.next()
+      if character == "\"" {
+        if isQuoted, pending == "\"" {
+          current.unicodeScalars.append(character)
+          pending = characters.next()
+        } else {
+          isQuoted.toggle()
+          wasQuoted = true
+        }
+      } else if character == ".", !isQuoted {
+        parts.append(current)
+        current = ""
+      } else {
+        current += isQuoted ? String(character) : String(character).lowercased()
+      }
+    }
+    parts.append(current)
+    guard !isQuoted, parts.allSatisfy({ !$0.isEmpty }) || wasQuoted else {
+      throw failure(.invalidName, "invalid name syntax", at: location)
+    }
+    return parts
+  }
+}

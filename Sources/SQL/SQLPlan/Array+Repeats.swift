@@ -1,7 +1,0 @@
-extension Array where Element: Hashable {
-  /// The first of equal elements, in their order.
-  var withoutRepeats: [Element] {
-    var seen: Set<Element> = []
-    return filter { seen.insert($0).inserted }
-  }
-}

@@ -1,0 +1,45 @@
+import Metadata
+import SQLTypes
+
+/// Finds calls that give another value each time, or have effects. No index may be searched by such a value.
+///
+/// VOLATILE is the default, so routines are judged by their words.
+package final class UnrepeatableCalls {
+  private static let functions: Set = [
+    "nextval", "setval", "random", "rand", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4",
+    "gen_random_bytes", "gen_salt",
+  ]
+  private static let words = functions.union(["set_config", "insert", "update", "delete", "merge", "execute"])
+  /// For MySQL's functions with effects, see `ScanCondition`.
+  private static let mysqlWords: Set = ["rand", "uuid", "sysdate", "random_bytes"]
+
+  private let image: Image
+
+  package init(image: Image) { self.image = image }
+
+  /// Whether the value has such a call outside of its subqueries.
+  ///
+  /// - Parameter routines: nil where no routine can run.
+  package static func occur(in value: TypedExpression, routines: UnrepeatableCalls?) -> Bool {
+    value.contains(intoQueries: false) { part in
+      switch part {
+      case .nextValue: true
+      case .call(let call) where call.signature.volatility == .volatile:
+        call.isRoutine
+          ? routines?.include(routine: call.signature.name) == true : functions.contains(call.signature.name)
+      default: false
+      }
+    }
+  }
+
+  private func include(routine name: String) -> Bool {
+    var (pending, seen) = (image.functions(named: name), Set<ObjectID>())
+    while let function = pending.popLast() {
+      guard seen.insert(function.id).inserted else { continue }
+      let words = function.isMySQL ? Self.mysqlWords : Self.words
+      guard words.isDisjoint(with: SQLWords.all(in: function.body)) else { return true }
+      pending += Mentions(function.body, in: image).functions
+    }
+    return false
+  }
+}
