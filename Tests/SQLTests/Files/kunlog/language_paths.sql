@@ -1,20 +1,34 @@
 -- Indexes serve the order of a language. postgresql/language_indexes.sql compares the rows.
 CREATE TABLE book (id int PRIMARY KEY, shelf text COLLATE "sv-x-icu" NOT NULL, title text COLLATE "sv-x-icu", plain text, code text)
   WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
 CREATE TABLE tag (name text COLLATE "sv-x-icu" PRIMARY KEY) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
 CREATE TABLE part (id int PRIMARY KEY, title text COLLATE "sv-x-icu") PARTITION BY HASH (id);
+--> CREATE TABLE
 CREATE TABLE part_0 PARTITION OF part FOR VALUES WITH (MODULUS 2, REMAINDER 0) WITH (shard = 1);
+--> CREATE TABLE
 CREATE TABLE part_1 PARTITION OF part FOR VALUES WITH (MODULUS 2, REMAINDER 1) WITH (shard = 2);
+--> CREATE TABLE
 CREATE INDEX ON book (title);
+--> CREATE INDEX
 CREATE INDEX ON book (shelf, title DESC);
+--> CREATE INDEX
 CREATE INDEX ON book (lower(title));
+--> CREATE INDEX
 CREATE INDEX ON book (plain COLLATE "de-x-icu");
+--> CREATE INDEX
 CREATE INDEX ON book (code);
+--> CREATE INDEX
 INSERT INTO book SELECT g, 'ä' || g % 2, CASE WHEN g % 3 > 0 THEN md5(g::text) END, md5(g::text), md5(g::text)
   FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
 INSERT INTO tag SELECT plain FROM book;
+--> INSERT 0 3000
 INSERT INTO part SELECT id, title FROM book;
+--> INSERT 0 3000
 CREATE INDEX ON part (title);
+--> CREATE INDEX
 CREATE FUNCTION reading_many(VARIADIC queries text[]) RETURNS SETOF text LANGUAGE plpgsql AS $$
   DECLARE query text; line text; total int;
   BEGIN
@@ -26,6 +40,7 @@ CREATE FUNCTION reading_many(VARIADIC queries text[]) RETURNS SETOF text LANGUAG
       IF total > 200 THEN RETURN NEXT query; END IF;
     END LOOP;
   END $$;
+--> CREATE FUNCTION
 SELECT reading_many(
   $$SELECT * FROM book ORDER BY title LIMIT 20$$,
   $$SELECT * FROM book WHERE title IS NOT NULL ORDER BY title DESC LIMIT 20$$,
@@ -43,13 +58,20 @@ SELECT reading_many(
   $$SELECT * FROM part WHERE title > 'c' ORDER BY title LIMIT 20$$,
   $$SELECT * FROM part ORDER BY title LIMIT 20 OFFSET 20$$,
   $$SELECT min(title), max(title) FROM part$$);
+--> [reading_many text]
 -- No index has this order, until the column gets it.
 SELECT reading_many($$SELECT * FROM book ORDER BY code COLLATE "sv-x-icu" LIMIT 20$$);
+--> [reading_many text]
+--> SELECT * FROM book ORDER BY code COLLATE "sv-x-icu" LIMIT 20
 ALTER TABLE book ALTER code TYPE text COLLATE "sv-x-icu", ALTER title TYPE text COLLATE "de-x-icu";
+--> ALTER TABLE
 ALTER TABLE book RENAME code TO label;
+--> ALTER TABLE
 ALTER TABLE tag ADD uses int;
+--> ALTER TABLE
 SELECT reading_many(
   $$SELECT * FROM book ORDER BY label LIMIT 20$$,
   $$SELECT * FROM book ORDER BY title LIMIT 20$$,
   $$SELECT * FROM book ORDER BY lower(title) LIMIT 20$$,
   $$SELECT * FROM tag ORDER BY name LIMIT 20$$);
+--> [reading_many text]
