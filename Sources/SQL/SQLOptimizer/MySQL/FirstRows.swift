@@ -38,7 +38,7 @@ struct FirstRows {
   }
 
   /// Whether it shows a text that the rows of a group can spell differently, such as a `_ci` key.
-  private func showsSpelling(_ query: Query, _ select: Select) -> Bool {
+  func showsSpelling(_ query: Query, _ select: Select) -> Bool {
     func hasOneRow(_ id: Int) -> Bool {
       guard case .table(let table) = rangeTable[id].source, let key = rewriter.image.rowKey(of: table.id) else {
         return false

@@ -25,7 +25,10 @@ struct CompleteOrder: RewriteRule {
   init?(_ context: RuleContext) {
     (rewriter, facts) = (context.rewriter, context.facts)
     hasPages = facts.parts.hasLimit && !facts.identifiesRows
-    keepsScans = facts.isMySQL && (facts.parts.isVolatile || facts.readsTable(where: rewriter.image.isDivided))
+    keepsScans =
+      facts.isMySQL
+      && (facts.parts.isVolatile || hasPages && facts.hasSubqueries
+        || facts.readsTable(where: rewriter.image.isDivided))
     guard !facts.parts.tables.isEmpty, hasPages || keepsScans else { return nil }
     isRepeatable = facts.isRepeatable
   }
@@ -58,6 +61,7 @@ struct CompleteOrder: RewriteRule {
   /// For a SELECT without groups.
   private func sortingRows(of query: Query, _ select: Select, isShown: Bool, isPaged: Bool, isRoot: Bool) -> Query? {
     guard !select.isGrouped else { return nil }
+    if isShown, let result = joiningFromPage(query, select) { return result }
     var scanned: Query?
     if isShown {
       if needsWholeScan(query, select), let result = overWholeScan(query, select) { return result }
@@ -274,6 +278,16 @@ struct CompleteOrder: RewriteRule {
     return inner + relations.filter { !preserved.contains($0) }
   }
 
+  /// Clients page by `t JOIN (SELECT id … ORDER BY … LIMIT …) page`, and expect the rows in the order of the subquery.
+  private func joiningFromPage(_ query: Query, _ select: Select) -> Query? {
+    guard query.ownRelations.count > 1, query.orderBy.isEmpty, select.distinct == .no, !select.hasWindows,
+      !query.hasOrderedEffects, !isShared(query), let page = query.ownRelations.first(where: { table($0) == nil }),
+      case .subquery(let source) = rangeTable[page].source, source.limit != nil, !source.hasOneRowAtMost,
+      let loops = NestedLoops(query, demand: .allRows, rewriter, predicates: predicates), loops.order[0] == page
+    else { return nil }
+    return sortedLoops.fixing(loops, from: page, ties(select, loops), sortsFirst: false)
+  }
+
   /// Under LIMIT, only a merge can follow `PartitionOrder` and still stop early.
   private func mayOrderPartitions(_ query: Query, _ select: Select) -> Bool {
     let parts = facts.parts
@@ -341,8 +355,10 @@ struct CompleteOrder: RewriteRule {
     if hasColumns && isJoin || query.ownExpressions.contains(where: \.drawsFromSeries) {
       return overWholeScan(query, select)
     }
-    let hasSpellings = (select.groupBy.map(\.type) + calls.map(\.type)).contains(where: \.isFoldedText)
-    guard hasColumns || hasSpellings && isShown && !isJoin else { return nil }
+    let keysVary = isJoin ? firstRows.showsSpelling(query, select) : select.groupBy.contains(where: \.type.isFoldedText)
+    // `EarlyStops` replaces the join of a single MIN or MAX.
+    let valuesVary = calls.contains(where: \.type.isFoldedText) && !(isJoin && select.groupBy.isEmpty)
+    guard hasColumns || isShown && (keysVary || valuesVary) else { return nil }
     select.rowOrder = scanKeys(query, select, after: wanted)
     return select.rowOrder.isEmpty ? nil : query.with(select)
   }

@@ -125,12 +125,12 @@ final class JoinPlanner {
   }
 
   /// For a join that must begin with a scan. SQLite would scan any index that has the columns of the first conditions, and look up
-  /// each row, at ten times the cost.
+  /// each row, at ten times the cost. As a join of pieces does, it begins with the fewest rows from which indexes lead to all tables.
   func joinFromScan() -> Search? {
     guard tables.count > 1, starts.isEmpty, tables.allSatisfy({ !$0.hasUnknownComparison && $0.keyTablePaths.isEmpty })
     else { return nil }
     let paths = (isOrdered ? [tables[0]] : tables).map { $0.favourite(before: own, order: []) }
-    let best = paths.compactMap(plan).min { $0.cost < $1.cost }
+    let best = paths.sorted { $0.rows * keptShare($0) < $1.rows * keptShare($1) }.lazy.compactMap(plan).first
     return (best ?? (isOrdered ? Search.Plan(paths: paths, cost: 0) : nil)).map { Search(join: join, plans: [$0]) }
   }
 

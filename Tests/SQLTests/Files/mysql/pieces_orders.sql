@@ -47,9 +47,18 @@ INSERT INTO word VALUES (1, 'a'), (2, 'A'), (3, 'A'), (4, 'A');
 SELECT DISTINCT name FROM (SELECT name FROM word UNION ALL SELECT name FROM word) twice ORDER BY name;
 --> [name text]
 --> a
+-- differs in pieces: the groups of a union get the rows of one piece after another
+--< [name text]
+--< A
 SELECT id, count(*) FROM (SELECT * FROM word UNION ALL SELECT * FROM word) twice GROUP BY name;
 --> [id int | count(*) int]
 --> 1 | 8
+-- differs in pieces: the groups of a union get the rows of one piece after another
+--< [id int | count(*) int]
+--< 3 | 8
 SELECT min(name), group_concat(id) FROM (SELECT * FROM word UNION ALL SELECT * FROM word) twice;
 --> [min(name) text | group_concat(id) text]
 --> a | 1,2,3,4,1,2,3,4
+-- differs in pieces: the groups of a union get the rows of one piece after another
+--< [min(name) text | group_concat(id) text]
+--< A | 3,4,1,2,3,4,1,2

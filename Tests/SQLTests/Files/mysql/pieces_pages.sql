@@ -57,10 +57,21 @@ SELECT title, id, COUNT(*) AS n FROM post GROUP BY title ORDER BY title LIMIT 2 
 --> [title text | id int | n int]
 --> t10 | 10 | 4
 --> t100 | 100 | 3
-SELECT id, @n := @n + 1 AS n FROM author, (SELECT @n := 0) zero WHERE karma = 3 AND id < 200;
---> [id int | n double]
+SELECT id, CAST(@n := @n + 1 AS SIGNED) AS n FROM author, (SELECT @n := 0) zero WHERE karma = 3 AND id < 200;
+--> [id int | n int]
 --> 123 | 4
 --> 163 | 5
 --> 3 | 1
 --> 43 | 2
 --> 83 | 3
+-- A join with a page of keys has the order of that page.
+CREATE TABLE shown (place int AUTO_INCREMENT PRIMARY KEY, id int);
+--> OK
+INSERT INTO shown (id) SELECT p.id FROM post p JOIN (SELECT id FROM post ORDER BY author DESC, id DESC LIMIT 4 OFFSET 2) page USING (id);
+--> OK, 4 affected, id 1
+SELECT id FROM shown ORDER BY place;
+--> [id int]
+--> 457
+--> 57
+--> 1314
+--> 914
