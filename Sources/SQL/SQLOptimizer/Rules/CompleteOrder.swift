@@ -58,10 +58,10 @@ struct CompleteOrder: RewriteRule {
     return sortedLoops.sortingPagedParts(of: ordered, limited: stops.queriesUnderLimit(in: ordered))
   }
 
-  /// For a SELECT without groups.
+  /// nil if the order is complete already, or does not matter.
   private func sortingRows(of query: Query, _ select: Select, isShown: Bool, isPaged: Bool, isRoot: Bool) -> Query? {
-    guard !select.isGrouped else { return nil }
     if isShown, let result = joiningFromPage(query, select) { return result }
+    guard !select.isGrouped else { return nil }
     var scanned: Query?
     if isShown {
       if needsWholeScan(query, select), let result = overWholeScan(query, select) { return result }
@@ -177,7 +177,8 @@ struct CompleteOrder: RewriteRule {
       sortedLoops.sortTables(loops.order.dropFirst(), ties)
       return result
     }
-    if cut == nil, !hasPrefix, sorted.isEmpty { first = loops.order[0] }
+    // In MySQL's dialect, a join begins with the same table as after a split.
+    if cut == nil, !hasPrefix || facts.isMySQL, sorted.isEmpty { first = loops.order[0] }
     if sorted.isEmpty, let id = sortedLoops.tableThatSearchesSubquery(loops), select.from.filterable.contains(id),
       let result = sorting(query, ties, order: loops.order, from: id, after: [])
     {
@@ -283,6 +284,7 @@ struct CompleteOrder: RewriteRule {
     guard query.ownRelations.count > 1, query.orderBy.isEmpty, select.distinct == .no, !select.hasWindows,
       !query.hasOrderedEffects, !isShared(query), let page = query.ownRelations.first(where: { table($0) == nil }),
       case .subquery(let source) = rangeTable[page].source, source.limit != nil, !source.hasOneRowAtMost,
+      !select.isGrouped || query.ownExpressions.flatMap(\.aggregates).contains(where: \.isList),
       let loops = NestedLoops(query, demand: .allRows, rewriter, predicates: predicates), loops.order[0] == page
     else { return nil }
     return sortedLoops.fixing(loops, from: page, ties(select, loops), sortsFirst: false)

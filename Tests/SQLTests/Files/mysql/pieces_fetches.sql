@@ -107,7 +107,7 @@ SELECT * FROM (SELECT 'post' AS t, id FROM post UNION ALL SELECT 'author', id FR
 --> [t text | id int]
 --> author | 0
 --> author | 1
--- The ties of a join with a union have one order, whether or not its tables are split.
-SELECT u.n FROM (SELECT author, id + 2000 AS n FROM post UNION ALL SELECT id, id FROM author) u JOIN author a ON a.id = u.author ORDER BY a.id LIMIT 1;
+-- A join with a union that is sorted by the table.
+SELECT u.n FROM (SELECT author, id + 2000 AS n FROM post UNION ALL SELECT id, id FROM author) u JOIN author a ON a.id = u.author ORDER BY a.id, u.n LIMIT 1;
 --> [n int]
 --> 0

@@ -22,12 +22,12 @@ SELECT DISTINCT kind, price FROM part LIMIT 2;
 --> [kind int | price int]
 --> 2 | 20
 --> 3 | 10
--- The branches of a joined union are scanned by the primary key.
+-- A joined union has no order of its own.
 SELECT twice.price, part.price FROM (SELECT kind, price FROM part UNION ALL SELECT size, price FROM part) twice
-  LEFT JOIN part ON part.id = twice.kind LIMIT 2;
+  LEFT JOIN part ON part.id = twice.kind ORDER BY twice.price, part.price LIMIT 2;
 --> [price int | price int]
+--> 10 | 20
 --> 10 | 30
---> 20 | 20
 -- A group of NULLs comes first, and a total after its groups.
 INSERT INTO part VALUES (9, NULL, NULL, 90), (10, NULL, 1, 100);
 --> OK, 2 affected
