@@ -76,8 +76,10 @@ struct DatabaseCommands {
     }
     if language != nil, let order {
       if locales["icu_locale"] == nil, order != inherited.collate { session.report(.sortedByICU(order)) }
-      session.report(
-        .notice("no index speeds up the order of texts in database \"\(name)\", except with COLLATE \"C\""))
+      if session.image.featureLevel < FeatureLevel.languageIndexes {
+        session.report(
+          .notice("no index speeds up the order of texts in database \"\(name)\", except with COLLATE \"C\""))
+      }
     } else if let order {
       session.report(
         .warning(

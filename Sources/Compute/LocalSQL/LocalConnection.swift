@@ -270,13 +270,19 @@ final class LocalConnection {
       ScalarFunction("pg_routine", -1, isStrict: false, isDeterministic: false) {
         (arguments, session) throws(SQLError) in
         guard let connection = current.connection else { throw noSession }
+        // MySQL's warnings are those of the last run, so its routines run again.
+        let isShared = connection.knownInterpreter?.isIdle != false && current.context?.warnings == nil
+        let (lookups, call) = (isShared ? current.lookups : nil, arguments.all)
+        if let known = lookups?.use({ $0.result(ofRoutine: call) }) { return known }
         // The routine's expressions use the same places.
         let kept = session.keptValues
         defer { session.keptValues = kept }
-        return try connection.call(
+        let result = try connection.call(
           ObjectID(rawValue: oid(arguments[0])), asSet: arguments[1] == .integer(1), types: arguments.type(2),
           collation: arguments.integer(3) == 0 ? nil : TextCollation(oid: UInt16(clamping: arguments.integer(3))),
-          arguments.all.dropFirst(4))
+          call.dropFirst(4))
+        lookups?.use { $0.note(result, ofRoutine: call) }
+        return result
       },
       ScalarFunction("pg_notify", 2, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
         guard let functions = current.context?.functions else { throw noSession }

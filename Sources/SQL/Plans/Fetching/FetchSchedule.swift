@@ -85,8 +85,9 @@ package struct FetchSchedule {
       case .constant(.integer(let offset)) = prefix.offset ?? .constant(.integer(0)),
       [limit, offset].allSatisfy((0...Int64(KeySet.maximumCount / 4)).contains)
     else { return }
-    // Some more, because the join may drop rows.
-    (self.limit, prefixRows) = (Int(limit), Int(limit + offset) * 5 / 4 + 10)
+    // Some more if the join may drop rows.
+    let rows = Int(limit + offset)
+    (self.limit, prefixRows) = (Int(limit), prefix.keepsRows ? max(1, rows) : rows * 5 / 4 + 10)
   }
 
   /// Whether there may be more than one round.

@@ -65,6 +65,8 @@ package struct LookupRounds: Sendable {
   private var calls = RecordedCalls()
   /// Whether the run is not dry.
   package private(set) var isDone = false
+  /// The ordinary plan may also run without any dry run.
+  private var hasRunDry = false
 
   package init(_ lookups: BoundLookups) { (self.lookups, budget) = (lookups, Double(lookups.plan.budgetRows)) }
 
@@ -75,7 +77,7 @@ package struct LookupRounds: Sendable {
 
   package mutating func beginDryRun(inputRows: Int) {
     (missed, missedKeys, isDone) = ([], [], false)
-    (openPages, lacksRows) = ([:], false)
+    (openPages, lacksRows, hasRunDry) = ([:], false, true)
     budget -= Self.runCost
     charge(rows: inputRows)
     calls.rewind()
@@ -96,6 +98,13 @@ package struct LookupRounds: Sendable {
   package mutating func replay(_ call: [StoredValue], fresh: StoredValue) throws(SQLError) -> StoredValue {
     guard isDone || !isExhausted else { throw Self.tooCostly }
     return calls.replay(call, fresh: fresh, isLastRun: isDone)
+  }
+
+  /// What an earlier run has got from this call of a routine.
+  package func result(ofRoutine call: [StoredValue]) -> StoredValue? { calls.result(of: call) }
+
+  package mutating func note(_ result: StoredValue, ofRoutine call: [StoredValue]) {
+    if hasRunDry, !isDone { calls.note(result, of: call) }
   }
 
   package mutating func charge(rows: Int) { budget -= Double(rows) * Self.visitCost }

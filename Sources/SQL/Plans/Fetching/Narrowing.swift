@@ -50,6 +50,8 @@ package struct Narrowing: Sendable {
     package var order: [MergeKey]
     package var limit: PlanParameter
     package var offset: PlanParameter?
+    /// Whether each of its rows gives at least one row of the result.
+    package var keepsRows = false
 
     package init(sql: String, order: [MergeKey], limit: PlanParameter, offset: PlanParameter? = nil) {
       (self.sql, self.order, self.limit) = (sql, order, limit)

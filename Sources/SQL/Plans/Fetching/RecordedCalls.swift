@@ -16,7 +16,16 @@ struct RecordedCalls: Sendable {
 
   /// By the encoded number and arguments of the call.
   private var series: [[UInt8]: Series] = [:]
+  /// Those of the routines that dry runs have called, by the encoded call. None is volatile, but each may ask shards.
+  private var results: [[UInt8]: StoredValue] = [:]
   private(set) var sizeBytes = 0
+
+  func result(of call: [StoredValue]) -> StoredValue? { results.isEmpty ? nil : results[RowCodec.encode(call)] }
+
+  mutating func note(_ result: StoredValue, of call: [StoredValue]) {
+    results[RowCodec.encode(call)] = result
+    sizeBytes += RowCodec.encode(call + [result]).count
+  }
 
   mutating func rewind() { series = series.mapValues { Series(values: $0.values) } }
 

@@ -100,10 +100,21 @@ struct NarrowingPlanner {
     let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
     let places = keys.compactMap { Self.column($0.expression, of: id) }.compactMap(inputs[place].columns.firstIndex)
     let items = zip(keys, places).map { writer.sortItem($0, "\($1 + 1)").plain }
-    let prefix = Narrowing.Prefix(
+    var prefix = Narrowing.Prefix(
       sql: items.isEmpty ? "" : " ORDER BY " + items.joined(separator: ", "),
       order: zip(keys, places).map { MergeKey($0, column: $1) }, limit: limit, offset: query.offset?.planParameter)
+    prefix.keepsRows = keepsRows(of: id)
     return (place, prefix)
+  }
+
+  /// Whether the query only adds left joins to the table.
+  private func keepsRows(of id: Int) -> Bool {
+    guard case .select(let select) = query.body, select.from.count == 1, select.condition == nil,
+      select.having == nil, select.distinct == .no
+    else { return false }
+    var node = select.from[0]
+    while case .join(.left, let left, _, _) = node { node = left }
+    return node == .relation(id)
   }
 
   /// The table whose first rows give the query's first rows. Each row of the result must come from one of its rows, whatever
