@@ -49,6 +49,27 @@ for hall in range(1, 7):
         assert violation(f"insert into guest values ({key}, {hall}, 'M{7 - key}')") == ("guest_pkey", detail)
 run(kunlog, "shard", "verify", "--data", data)
 
+# Which spellings ask a global index. Those that hold only for some values must not ask it for the others.
+db.execute("create table card (hall int primary key, number int unique, name text, state int)")
+db.execute("create unique index card_name on card (lower(name)) where state > 0")
+db.execute("insert into card select g, nullif(g, 3), 'N' || g, g % 2 from generate_series(1, 30) g")
+split("card", 12)
+readable = "select count(*) from kunlog.global_indexes where state = 'readable' and index_name like 'card%'"
+eventually("the indexes of card are readable", lambda: db.execute(readable).fetchone() == (2,))
+for condition, is_asked, count in [
+    ("number = 7.0", True, 1),
+    ("(number, state) in (values (7, 1), (8, 1))", True, 1),
+    ("7 is null or number = 7", True, 1),
+    ("null is null or number = 7", False, 30),
+    ("number is not distinct from 7", True, 1),
+    ("number is not distinct from null", False, 1),
+    ("lower(name) = lower('N7') and state = 1", True, 1),
+    ("lower(name) = lower('N8') and state = 0", False, 1),
+]:
+    query = f"select * from card where {condition}"
+    assert ("Global Index" in str(db.execute("explain " + query).fetchall())) == is_asked, condition
+    assert len(db.execute(query).fetchall()) == count, condition
+
 # Only a MySQL table without a primary key has an order to lose.
 run("mariadb", "--no-defaults", "-h127.0.0.1", "-P", int(sys.argv[3]) + 3, "-uabc", "-pabc", "-e",
     "create database club; create table club.visit (hall int); create table club.room (hall int primary key)")

@@ -1,0 +1,98 @@
+-- How many partitions the spellings of a condition leave, and how many rows they find.
+CREATE TABLE hashed (id int PRIMARY KEY, n int) PARTITION BY HASH (id);
+--> CREATE TABLE
+CREATE TABLE hashed_0 PARTITION OF hashed FOR VALUES WITH (MODULUS 4, REMAINDER 0);
+--> CREATE TABLE
+CREATE TABLE hashed_1 PARTITION OF hashed FOR VALUES WITH (MODULUS 4, REMAINDER 1);
+--> CREATE TABLE
+CREATE TABLE hashed_2 PARTITION OF hashed FOR VALUES WITH (MODULUS 4, REMAINDER 2);
+--> CREATE TABLE
+CREATE TABLE hashed_3 PARTITION OF hashed FOR VALUES WITH (MODULUS 4, REMAINDER 3);
+--> CREATE TABLE
+INSERT INTO hashed SELECT g, g % 2 FROM generate_series(1, 12) g;
+--> INSERT 0 12
+CREATE TABLE ranged (name text, n int) PARTITION BY RANGE (name);
+--> CREATE TABLE
+CREATE TABLE ranged_a PARTITION OF ranged FOR VALUES FROM (MINVALUE) TO ('b');
+--> CREATE TABLE
+CREATE TABLE ranged_b PARTITION OF ranged FOR VALUES FROM ('b') TO ('c');
+--> CREATE TABLE
+CREATE TABLE ranged_c PARTITION OF ranged FOR VALUES FROM ('c') TO (MAXVALUE);
+--> CREATE TABLE
+INSERT INTO ranged SELECT unnest('{B,C,a,ab,b,bb,c,cab}'::text[]), 1;
+--> INSERT 0 8
+CREATE TABLE listed (spans int4multirange, pause interval) PARTITION BY LIST (spans);
+--> CREATE TABLE
+CREATE TABLE listed_low PARTITION OF listed FOR VALUES IN ('{[1,2)}');
+--> CREATE TABLE
+CREATE TABLE listed_high PARTITION OF listed FOR VALUES IN ('{[3,4)}') PARTITION BY LIST (pause);
+--> CREATE TABLE
+CREATE TABLE listed_none PARTITION OF listed_high FOR VALUES IN (NULL);
+--> CREATE TABLE
+CREATE TABLE listed_day PARTITION OF listed_high FOR VALUES IN ('1 day');
+--> CREATE TABLE
+INSERT INTO listed VALUES ('{[1,2)}', NULL), ('{[3,4)}', NULL), ('{[3,4)}', '1 day');
+--> INSERT 0 3
+CREATE FUNCTION asked(source text, condition text, OUT partitions text, OUT total bigint) LANGUAGE plpgsql AS $$
+  DECLARE line text; query text := format('SELECT count(*) FROM %s WHERE %s', source, condition);
+  BEGIN
+    FOR line IN EXECUTE 'EXPLAIN ' || query LOOP
+      partitions := coalesce(partitions, substring(line FROM 'Partitions: (\d+ of \d+)'));
+    END LOOP;
+    EXECUTE query INTO total;
+  END $$;
+--> CREATE FUNCTION
+SELECT condition, a.* FROM (VALUES
+  ($$id = 7.0$$),
+  ($$id = 7::float8$$),
+  ($$id = 3 + 4$$),
+  ($$id IN (VALUES (7))$$),
+  ($$(id, n) IN (VALUES (7, 1), (7, 2))$$),
+  ($$id IS NOT DISTINCT FROM 7$$),
+  ($$7 IS NULL OR id = 7$$),
+  ($$NULL IS NULL OR id = 7$$),
+  ($$id = coalesce(7, id)$$),
+  ($$id = coalesce(NULL::int, id)$$),
+  ($$id = 7 + (random() * 0)::int$$),
+  ($$id = ANY (ARRAY[3 + 4])$$)) v (condition), asked('hashed', condition) a;
+--> [condition text | partitions text | total int8]
+--> (id, n) IN (VALUES (7, 1), (7, 2)) | 1 of 4 | 1
+--> 7 IS NULL OR id = 7 | 1 of 4 | 1
+--> NULL IS NULL OR id = 7 | 4 of 4 | 12
+--> id = 3 + 4 | 1 of 4 | 1
+--> id = 7 + (random() * 0)::int | 4 of 4 | 1
+--> id = 7.0 | 1 of 4 | 1
+--> id = 7::float8 | 1 of 4 | 1
+--> id = ANY (ARRAY[3 + 4]) | 1 of 4 | 1
+--> id = coalesce(7, id) | 1 of 4 | 1
+--> id = coalesce(NULL::int, id) | 4 of 4 | 12
+--> id IN (VALUES (7)) | 1 of 4 | 1
+--> id IS NOT DISTINCT FROM 7 | 1 of 4 | 1
+SELECT condition, a.* FROM (VALUES
+  ($$name LIKE 'b%'$$),
+  ($$name LIKE 'a%'$$),
+  ($$name LIKE '%b'$$),
+  ($$name ~ '^ca'$$),
+  ($$starts_with(name, 'bb')$$),
+  ($$name ILIKE 'b%'$$),
+  ($$name IS NOT DISTINCT FROM NULL$$),
+  ($$(name, n) >= ('c', 1)$$),
+  ($$name < 'b' COLLATE "en-x-icu"$$),
+  ($$name = lower('B')$$)) v (condition), asked('ranged', condition) a;
+--> [condition text | partitions text | total int8]
+--> (name, n) >= ('c', 1) | 1 of 3 | 2
+--> name < 'b' COLLATE "en-x-icu" | 3 of 3 | 2
+--> name = lower('B') | 1 of 3 | 1
+--> name ILIKE 'b%' | 3 of 3 | 3
+--> name IS NOT DISTINCT FROM NULL | 0 of 3 | 0
+--> name LIKE '%b' | 3 of 3 | 4
+--> name LIKE 'a%' | 1 of 3 | 2
+--> name LIKE 'b%' | 1 of 3 | 2
+--> name ~ '^ca' | 1 of 3 | 1
+--> starts_with(name, 'bb') | 1 of 3 | 1
+SELECT condition, a.* FROM (VALUES
+  ($$spans = '{[1,2)}'$$),
+  ($$pause IS NULL AND spans = '{[3,4)}'$$)) v (condition), asked('listed', condition) a;
+--> [condition text | partitions text | total int8]
+--> pause IS NULL AND spans = '{[3,4)}' | 1 of 3 | 1
+--> spans = '{[1,2)}' | 1 of 3 | 1
