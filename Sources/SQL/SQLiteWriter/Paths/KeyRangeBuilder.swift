@@ -67,6 +67,7 @@ package struct KeyRangeBuilder {
   private func tests(_ condition: KeyCondition, _ type: SQLType) -> [KeyRanges.Test] {
     if condition.kind == .null { return [.isNull] }
     if condition.values.isEmpty, case .quantified(_, _, _, let array) = condition.sql {
+      if case .array([], _) = array.unwrapped { return [.among([])] }
       if let plain = array.uuidsBeforeCast?.planParameter { return [.element(plain, .convertedUUID)] }
       guard let element = array.type.elementType, Self.isStored(element, like: type), type.oid != SQLType.bpchar.oid,
         let form = KeyRanges.ElementForm(element), let value = operands([array])?.first

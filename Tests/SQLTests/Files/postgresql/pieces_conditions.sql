@@ -99,6 +99,8 @@ SELECT amount FROM price WHERE amount = 2 OR amount = 2.500 OR amount = 1 + 2.0;
 --> 2.0000000000000000
 --> 2.5000000000000000
 --> 3.0000000000000000
+SELECT amount FROM price WHERE amount = ANY (ARRAY[]::numeric[]);
+--> [amount numeric]
 SELECT amount FROM price WHERE amount IN (VALUES (2), (4.50));
 --> [amount numeric]
 --> 2.0000000000000000
