@@ -55,8 +55,11 @@ SELECT reads_few('SELECT id FROM sale ORDER BY made FETCH FIRST 5 ROWS WITH TIES
 --> t
 -- ORDER BY two keys that allow NULL reads only the first rows. A sparse filter or a large OFFSET reads the table at most once.
 CREATE TABLE task (id int PRIMARY KEY, rank int, due int, size int) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
 CREATE INDEX ON task (rank, due);
+--> CREATE INDEX
 INSERT INTO task SELECT g, nullif(g % 3, 0), nullif(g % 100, 0), g FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
 CREATE FUNCTION searches(query text) RETURNS int LANGUAGE plpgsql AS $$
   DECLARE line text; total int := 0;
   BEGIN
@@ -65,10 +68,18 @@ CREATE FUNCTION searches(query text) RETURNS int LANGUAGE plpgsql AS $$
     END LOOP;
     RETURN total;
   END $$;
+--> CREATE FUNCTION
 PREPARE tasks (int) AS SELECT * FROM task ORDER BY rank, due LIMIT 5 OFFSET $1;
+--> PREPARE
 SELECT searches('SELECT * FROM task ORDER BY rank, due LIMIT 5'), searches('EXECUTE tasks(5)'),
   searches('SELECT * FROM task WHERE size % 2 = 0 ORDER BY rank, due LIMIT 5');
+--> [searches int4 | searches int4 | searches int4]
+--> 4 | 4 | 4
 SELECT searches('SELECT * FROM task ORDER BY rank, due LIMIT 5 OFFSET 2000'), searches('EXECUTE tasks(2000)'),
   searches('SELECT * FROM task WHERE size % 1000 = 0 ORDER BY rank, due LIMIT 5');
+--> [searches int4 | searches int4 | searches int4]
+--> 1 | 1 | 1
 SELECT reads_few('SELECT * FROM task ORDER BY rank, due LIMIT 5'), reads_few('EXECUTE tasks(5)'),
   reads_few('SELECT * FROM task WHERE (rank, due) > (1, 20) ORDER BY rank, due LIMIT 5');
+--> [reads_few bool | reads_few bool | reads_few bool]
+--> t | t | t

@@ -1,2 +1,11 @@
 -- The two tables that are partitioned alike are joined on the shards.
 SELECT town, amount FROM sale JOIN line ON sale.id = line.sale JOIN author a ON a.id = sale.author;
+--> without:
+-->   compute node: SELECT r2.town, r1.amount FROM i0 AS r0 JOIN i1 AS r1 ON (r0.id = r1.sale) JOIN i2 AS r2 ON (r2.id = r0.author)
+-->   input i0: SELECT r0.id, r0.author FROM sale AS r0
+-->   input i1: SELECT r1.sale, r1.amount FROM line AS r1
+-->   input i2: SELECT r2.id, r2.town FROM author AS r2
+--> with:
+-->   compute node: SELECT r2.town, r3.c1 FROM i1 AS r3, i0 AS r2 WHERE (r2.id = r3.c2)
+-->   input i0: SELECT r2.id, r2.town FROM author AS r2
+-->   input i1: SELECT r1.amount, r0.author FROM line AS r1, sale AS r0 WHERE (r0.id = r1.sale)

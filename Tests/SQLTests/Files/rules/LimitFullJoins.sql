@@ -1,2 +1,12 @@
 -- Under LIMIT, each part of the join reads its tables in pages.
 SELECT s.id, b.id FROM shelf s FULL JOIN book b ON b.id = s.id LIMIT 5;
+--> without:
+-->   compute node: SELECT r0.id, r1.id FROM i0 AS r0 FULL JOIN i1 AS r1 ON (r1.id = r0.id) LIMIT ?1
+-->   input i0: SELECT r0.id FROM shelf AS r0
+-->   input i1: SELECT r1.id FROM book AS r1
+--> with:
+-->   compute node: WITH x0 AS NOT MATERIALIZED (SELECT c1, c2 FROM (SELECT c1, c2 FROM (SELECT NULL, r14.c1 FROM (SELECT pg_lookup_value(r5.value + 0) FROM json_each(pg_lookup(2)) AS r5 WHERE (CASE WHEN (pg_lookup_value(r5.value + 0) IN (SELECT pg_lookup_value(r4.value + 0) FROM json_each(pg_lookup(3, pg_lookup_value(r5.value + 0))) AS r4)) THEN ?1 ELSE ?2 END) ORDER BY 1 LIMIT -1 OFFSET ?1) AS r14 LIMIT -1 OFFSET ?1) UNION ALL SELECT NULL, NULL FROM json_each(json_array(pg_row_pack(NULL))) AS r11, json_each(json_array(pg_row_pack(NULL))) AS r12 WHERE pg_page_ended(?3)) LIMIT -1 OFFSET ?1), x1 AS NOT MATERIALIZED (SELECT c1, c2 FROM (SELECT c1, c2 FROM (SELECT c1, c2 FROM (SELECT r13.c1, r13.c2 FROM (SELECT pg_lookup_value(r2.value + 0), pg_lookup_value(r3.value + 0) FROM json_each(pg_lookup(0)) AS r2 LEFT JOIN json_each(pg_lookup(1, pg_lookup_value(r2.value + 0))) AS r3 ON (pg_lookup_value(r3.value + 0) = pg_lookup_value(r2.value + 0)) ORDER BY 1 LIMIT -1 OFFSET ?1) AS r13 LIMIT -1 OFFSET ?1) UNION ALL SELECT NULL, NULL FROM json_each(json_array(pg_row_pack(NULL))) AS r8, json_each(json_array(pg_row_pack(NULL))) AS r9 WHERE pg_page_ended(?1)) LIMIT -1 OFFSET ?1) UNION ALL SELECT c1, c2 FROM (SELECT * FROM x0)) SELECT r6.c1, r6.c2 FROM (SELECT * FROM x1) AS r6 LIMIT ?4
+-->   lookup l0: SELECT r2.id FROM shelf AS r2 ORDER BY 1
+-->   lookup l1: SELECT r3.id FROM book AS r3 WHERE (r3.id = ?1)
+-->   lookup l2: SELECT r5.id FROM book AS r5 ORDER BY 1
+-->   lookup l3: SELECT r4.id FROM shelf AS r4 WHERE (r4.id IN (?1))

@@ -1,2 +1,12 @@
 -- The count moves into WITH, from where each branch reads it.
-SELECT id FROM visit UNION ALL SELECT id FROM book ORDER BY 1 LIMIT (SELECT min(id) FROM author);
+SELECT id FROM visit UNION ALL SELECT id FROM author ORDER BY 1 LIMIT (SELECT min(id) FROM author);
+--> without:
+-->   compute node: SELECT c1 FROM (SELECT c1 FROM (SELECT r0.id FROM i0 AS r0 ORDER BY 1 LIMIT (SELECT (CASE WHEN n < 0 THEN pg_raise('2201W', 'LIMIT must not be negative') ELSE coalesce(n, -1) END) FROM (SELECT (SELECT r4.c1 FROM i1 AS r4 LIMIT ?1) AS n))) UNION ALL SELECT r5.c1 FROM i2 AS r5) ORDER BY 1 NULLS LAST LIMIT (SELECT (CASE WHEN n < 0 THEN pg_raise('2201W', 'LIMIT must not be negative') ELSE coalesce(n, -1) END) FROM (SELECT (SELECT r4.c1 FROM i1 AS r4 LIMIT ?1) AS n))
+-->   input i0: SELECT r0.id FROM visit AS r0
+-->   input i1: SELECT (SELECT r3.id FROM author AS r3 ORDER BY 1 LIMIT ?1)
+-->   input i2: SELECT r1.id FROM author AS r1 ORDER BY 1 LIMIT (SELECT (CASE WHEN n < 0 THEN pg_raise('2201W', 'LIMIT must not be negative') ELSE coalesce(n, -1) END) FROM (SELECT (SELECT (SELECT r3.id FROM author AS r3 ORDER BY 1 LIMIT ?1)) AS n))
+--> with:
+-->   compute node: WITH q1(c1) AS MATERIALIZED (SELECT (SELECT r5.c1 FROM i2 AS r5 LIMIT ?1)) SELECT c1 FROM (SELECT c1 FROM (SELECT r0.id FROM i0 AS r0 ORDER BY 1 LIMIT (SELECT (CASE WHEN n < 0 THEN pg_raise('2201W', 'LIMIT must not be negative') ELSE coalesce(n, -1) END) FROM (SELECT (SELECT CASE WHEN count(*) > 1 THEN pg_raise('21000', 'more than one row returned by a subquery used as an expression') ELSE max(c1) END FROM (SELECT c1 FROM (SELECT r4.c1 FROM q1 AS r4) LIMIT 2)) AS n))) UNION ALL SELECT c1 FROM (SELECT r1.id FROM i1 AS r1 ORDER BY 1 LIMIT (SELECT (CASE WHEN n < 0 THEN pg_raise('2201W', 'LIMIT must not be negative') ELSE coalesce(n, -1) END) FROM (SELECT (SELECT CASE WHEN count(*) > 1 THEN pg_raise('21000', 'more than one row returned by a subquery used as an expression') ELSE max(c1) END FROM (SELECT c1 FROM (SELECT r4.c1 FROM q1 AS r4) LIMIT 2)) AS n)))) ORDER BY 1 NULLS LAST LIMIT (SELECT (CASE WHEN n < 0 THEN pg_raise('2201W', 'LIMIT must not be negative') ELSE coalesce(n, -1) END) FROM (SELECT (SELECT CASE WHEN count(*) > 1 THEN pg_raise('21000', 'more than one row returned by a subquery used as an expression') ELSE max(c1) END FROM (SELECT c1 FROM (SELECT r4.c1 FROM q1 AS r4) LIMIT 2)) AS n))
+-->   input i0: SELECT r0.id FROM visit AS r0
+-->   input i1: SELECT r1.id FROM author AS r1
+-->   input i2: SELECT (SELECT r3.id FROM author AS r3 ORDER BY 1 LIMIT ?1)

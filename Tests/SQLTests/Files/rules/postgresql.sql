@@ -24,4 +24,4 @@ INSERT INTO author SELECT g, 'town' || g % 5, g % 50 FROM generate_series(1, 200
 INSERT INTO shelf SELECT g, 1 + g % 200, g FROM generate_series(1, 2000) g;
 INSERT INTO book SELECT g, 1 + g % 200, g % 9, date '2026-01-01' + g % 2 FROM generate_series(1, 2000) g;
 INSERT INTO invoice SELECT g % 2, g, g / 4 FROM generate_series(1, 2400) g;
-ANALYZE author, shelf, book, invoice;
+ANALYZE visit, author, shelf, book, invoice;
