@@ -74,8 +74,29 @@ SELECT fetched('SELECT * FROM (SELECT b.v FROM big a LEFT JOIN big b ON b.id = a
 SELECT fetched('SELECT v FROM big WHERE id IN (SELECT n + 1 FROM few) OR id = 3');
 --> [fetched int4]
 --> 5
--- The compute node does not know the numbers of the rows that it writes.
+-- The compute node knows the numbers of the rows that it writes.
 CREATE TABLE keyless (n int) WITH (shard = 1);
 --> CREATE TABLE
+INSERT INTO keyless VALUES (5), (1);
+--> INSERT 0 2
 DELETE FROM keyless USING (VALUES (1)) v (m) WHERE n = m RETURNING keyless.ctid;
---> ERROR 0A000: RETURNING ctid in this change of a table without a primary key is not supported
+--> [ctid type 27]
+--> (0,2)
+--> DELETE 1
+-- Keys that swap are written again, and get new numbers.
+CREATE TABLE ranked (n int UNIQUE) WITH (shard = 1);
+--> CREATE TABLE
+INSERT INTO ranked VALUES (1), (2), (3), (9);
+--> INSERT 0 4
+UPDATE ranked SET n = 4 - n WHERE n < 9 RETURNING ctid, n;
+--> [ctid type 27 | n int4]
+--> (0,5) | 3
+--> (0,6) | 2
+--> (0,7) | 1
+--> UPDATE 3
+SELECT ctid, n FROM ranked;
+--> [ctid type 27 | n int4]
+--> (0,4) | 9
+--> (0,5) | 3
+--> (0,6) | 2
+--> (0,7) | 1

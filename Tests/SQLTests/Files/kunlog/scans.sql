@@ -138,3 +138,29 @@ SELECT attname, avg_width, n_distinct FROM pg_stats WHERE tablename = 'note';
 --> body | 4 | -1
 --> hash | 6 | 1
 --> text | 1501 | 1
+-- The check of a foreign key is one scan, in a transaction block or outside.
+CREATE TABLE owner (id int PRIMARY KEY) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE TABLE pet (id int PRIMARY KEY, owner int REFERENCES owner) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
+INSERT INTO owner VALUES (1), (2);
+--> INSERT 0 2
+INSERT INTO pet VALUES (1, 1);
+--> INSERT 0 1
+SELECT seq_scan, idx_scan FROM pg_stat_user_tables WHERE relname = 'owner';
+--> [seq_scan int8 | idx_scan int8]
+--> 0 | 1
+BEGIN;
+--> BEGIN
+INSERT INTO pet VALUES (2, 2);
+--> INSERT 0 1
+COMMIT;
+--> COMMIT
+SELECT seq_scan, idx_scan FROM pg_stat_user_tables WHERE relname = 'owner';
+--> [seq_scan int8 | idx_scan int8]
+--> 0 | 2
+UPDATE pet SET owner = 2 WHERE id = 1;
+--> UPDATE 1
+SELECT seq_scan, idx_scan FROM pg_stat_user_tables WHERE relname = 'owner';
+--> [seq_scan int8 | idx_scan int8]
+--> 0 | 3

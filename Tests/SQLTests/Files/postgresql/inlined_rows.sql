@@ -291,3 +291,31 @@ EXECUTE counted;
 --> 12
 RESET ROLE;
 --> RESET
+-- Aggregates that name an argument belong to the body, wherever they name its own columns.
+CREATE TABLE weight (id int PRIMARY KEY);
+--> CREATE TABLE
+INSERT INTO weight VALUES (1), (2), (3);
+--> INSERT 0 3
+CREATE FUNCTION scaled(x int) RETURNS TABLE (a bigint, b bigint, c bigint) STABLE LANGUAGE sql AS
+  'SELECT sum(x * id), sum(x) FILTER (WHERE id > 1), sum((SELECT x + id)) FROM weight';
+--> CREATE FUNCTION
+CREATE FUNCTION shifted(x int) RETURNS SETOF bigint STABLE LANGUAGE sql AS 'SELECT sum(x + one) FROM (SELECT 1 AS one FROM weight) s';
+--> CREATE FUNCTION
+CREATE FUNCTION folded(x int) RETURNS SETOF bigint STABLE LANGUAGE sql AS 'SELECT sum(CASE WHEN 1 = 0 THEN id ELSE x END) FROM weight';
+--> CREATE FUNCTION
+SELECT * FROM weight, scaled(id), shifted(id), folded(id);
+--> [id int4 | a int8 | b int8 | c int8 | shifted int8 | folded int8]
+--> 1 | 6 | 2 | 9 | 6 | 3
+--> 2 | 12 | 4 | 12 | 9 | 6
+--> 3 | 18 | 6 | 15 | 12 | 9
+SELECT id, (SELECT a + b + c FROM scaled(id)) AS scaled, (SELECT * FROM shifted(id)), (SELECT * FROM folded(id)) FROM weight;
+--> [id int4 | scaled int8 | shifted int8 | folded int8]
+--> 1 | 17 | 6 | 3
+--> 2 | 28 | 9 | 6
+--> 3 | 39 | 12 | 9
+SELECT w.id, (SELECT sum(w.id + one) FROM (SELECT 1 AS one FROM weight) s),
+  (SELECT sum(CASE WHEN 1 = 0 THEN id ELSE w.id END) FROM weight) FROM weight w;
+--> [id int4 | sum int8 | sum int8]
+--> 1 | 6 | 3
+--> 2 | 9 | 6
+--> 3 | 12 | 9
