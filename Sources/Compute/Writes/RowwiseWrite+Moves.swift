@@ -9,6 +9,7 @@ extension RowwiseWrite {
   /// Returns the changes that are complete. `reinsert` completes the others.
   func move(_ given: [Change]) async throws -> [Change] {
     guard !given.isEmpty else { return [] }
+    guard !plan.returnsRowNumbers else { throw SQLError.unknownRowNumber }
     let changes = numbered(given)
     guard plan.conflict == nil || !changes.contains(where: \.leavesPartition) else {
       throw SQLError(.featureNotSupported, "ON CONFLICT DO UPDATE cannot move a row to another partition")
@@ -94,7 +95,7 @@ extension RowwiseWrite {
     var arrived: [Change] = []
     for (given, written) in zip(changes, inserted) {
       var change = given
-      (change.new, change.destination, change.key) = (written.new, written.leaf, written.key)
+      (change.new, change.destination) = (written.new, written.leaf)
       noteKeys(of: change)
       if plan.skipping != nil { try await checkAtOnce([change]) }
       if showsMove(change) {

@@ -210,17 +210,7 @@ extension RowwiseWrite {
   /// Notes the keys of rows that tablets have returned.
   private func accept(_ sent: WriteOutcome) throws -> [Change] {
     if let new = sent.keys { keys[.insert, default: CheckedKeys(new.checks)].add(inserted: new) }
-    return try insertedRows(sent)
-  }
-
-  private func insertedRows(_ sent: WriteOutcome) throws -> [Change] {
-    let (rows, width) = (sent.rows?.rows ?? [], plan.table.columns.count)
-    guard let insertion = plan.insertion, insertion.returnsIdentity else {
-      return try rows.map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
-    }
-    // The values of a row do not tell which loose piece has it.
-    let leaves = Dictionary(insertion.router.tree.leaves.map { ($0.storedID, $0) }) { first, _ in first }
-    return rows.map { Change(event: .insert, leaf: leaves[$0[width]], key: [$0[width + 1]], new: Array($0[..<width])) }
+    return try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
   }
 
   /// - Parameter isChecked: false for rows that come back to their table, and are checked as updated ones.
@@ -236,11 +226,11 @@ extension RowwiseWrite {
         fragments[place].movesRows = true
       }
     }
-    var sent = WriteOutcome(columnCount: insertion.wholeRowWidth, checks: insertion.checks)
+    var sent = WriteOutcome(columnCount: plan.table.columns.count, checks: insertion.checks)
     if isChecked, let known = keys.removeValue(forKey: .insert) { sent.keys = known }
     try await send(fragments, &sent)
     if isChecked { keys[.insert] = sent.keys }
-    var written = try insertedRows(sent)
+    var written = try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
     guard unsortedAfter != nil else { return written }
     // Each tablet returns its rows in the order in which they were sent.
     var given = try Dictionary(grouping: changes.reversed()) { try $0.new.flatMap(leaf)?.storedID }

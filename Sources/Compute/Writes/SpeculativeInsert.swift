@@ -39,7 +39,7 @@ struct SpeculativeInsert {
   func insert(_ rows: [[StoredValue]], isRepeated: Bool) async throws -> WriteOutcome? {
     guard let guests = try await checks.guests(among: rows, plan) else { return nil }
     return try await attempt(isRepeated: isRepeated) {
-      var sent = WriteOutcome(columnCount: plan.wholeRowWidth, checks: plan.checks)
+      var sent = WriteOutcome(columnCount: plan.columnTypes.count, checks: plan.checks)
       try await writes.writer.shards(scope).send(writes.routed(plan, rows, parameters, guests: guests), &sent)
       session.routines.effects += 1
       return sent

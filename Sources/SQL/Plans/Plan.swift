@@ -365,9 +365,6 @@ package struct InsertPlan: Sendable {
   package var arbiter: InsertArbiter.Key?
   /// Whether a number follows each row's values. The tablet returns it as the last column if it writes the row.
   package var numbersRows = false
-  /// Whether the tablet's id and the row number follow each whole row that is returned, for the `ctid` of a `RowwisePlan`.
-  package var returnsIdentity = false
-  package var wholeRowWidth: Int { columnTypes.count + (returnsIdentity ? 2 : 0) }
   package var checks: ReferenceChecks?
   /// Whether it is plain, and tablets store the values that `checks` need as they are given.
   package var givesReferences = false

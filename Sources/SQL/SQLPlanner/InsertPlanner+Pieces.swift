@@ -38,7 +38,7 @@ extension InsertPlanner {
       (try? analyzer.writes.isRowwise(statement.table, [.insert, .update, .delete])) == false
     else { return nil }
     var planner = self
-    (planner.isForPieces, planner.returnsIdentity) = (true, insertion.returnsIdentity)
+    planner.isForPieces = true
     guard var upsert = try? planner.finish(source).0, let keys = try? duplicateKeys() else { return nil }
     upsert.localKeys = keys.filter { !insertion.guardedKeys.contains($0) }
     return upsert

@@ -15,8 +15,6 @@ struct InsertPlanner {
   let isRowwise: Bool
   /// Whether it plans `RowwisePlan.upsert`.
   var isForPieces = false
-  /// See `InsertPlan.returnsIdentity`.
-  var returnsIdentity = false
   var sourceColumns: SourceColumns?
   /// Columns whose values are sent as unchanged parameters: the tablet applies the column's type modifier.
   private let fittedAtTablet = FittedColumns()
@@ -398,15 +396,12 @@ struct InsertPlanner {
     if statement.replaces { analyzer.require(.delete, on: id) }
     // RETURNING may add a hidden column to the table, so it is analysed before the writer is created.
     var (returning, columns) = try analyzer.writes.returningTargets(isForPieces ? [] : statement.returning, scope)
+    if analyzer.rangeTable.readsRowNumber(of: id, in: returning) { throw .unknownRowNumber }
     let autoIncrement = autoIncrement
     if isForPieces {
       returning = table.columns.indices.map { analyzer.writes.column($0, of: id) }
     } else if let autoIncrement, autoIncrement.isReturned {
       returning = [analyzer.writes.column(autoIncrement.column, of: id)]
-    }
-    if returnsIdentity {
-      let (tablet, keys) = LockPlanner(analyzer: analyzer).identify(id, table)
-      returning += [tablet] + keys
     }
     let hasSeveralRows = if case .values(let rows) = source { rows.count > 1 } else { true }
     // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
@@ -471,9 +466,7 @@ struct InsertPlanner {
       template: writer.template(
         text, columnCount: returning.count + (checks?.columnCount ?? 0) + (numbersRows ? 1 : 0)),
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
-    (plan.checks, plan.numbersRows, plan.returnsIdentity, plan.computed) = (
-      checks, numbersRows, returnsIdentity, computed
-    )
+    (plan.checks, plan.numbersRows, plan.computed) = (checks, numbersRows, computed)
     plan.onConflict =
       switch statement.onConflict?.action {
       case nil: replaces ? .replace : .fail

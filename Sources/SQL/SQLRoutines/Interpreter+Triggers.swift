@@ -131,11 +131,14 @@ extension Interpreter {
   private func condition(of armed: ArmedTrigger) throws(SQLError) -> Routine? {
     guard !armed.trigger.condition.isEmpty else { return nil }
     return try routine(armed.id) {
-      FunctionDefinition(
+      var function = FunctionDefinition(
         id: armed.id, schemaID: armed.id, name: "WHEN", ownerID: armed.id,
         arguments: ["new", "old"].map { .init(name: $0, type: .record) }, result: .bool,
         volatility: armed.conditionMayRead || !armed.trigger.kind.contains(.row) ? .stable : .volatile,
         body: "SELECT " + StoredExpression.enclosed(armed.trigger.condition))
+      // It is bound, so its names need no USAGE on their schemas.
+      function.bodyObjects = []
+      return function
     }
   }
 }

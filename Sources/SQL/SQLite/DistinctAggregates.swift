@@ -70,7 +70,7 @@ extension ValueOrder {
   /// Compares texts by the collation, if there is one.
   static func compare(_ left: StoredValue, _ right: StoredValue, as type: SQLType, by collation: Collation?) -> Int {
     guard let collation, case .text(var first) = left, case .text(var second) = right else {
-      return compare(left, right, as: type)
+      return compareByValue(left, right, as: type)
     }
     return first.withUTF8 { first in
       second.withUTF8 { collation.compare(UnsafeRawBufferPointer(first), UnsafeRawBufferPointer($0)) }

@@ -172,6 +172,8 @@ package struct RowwisePlan: Sendable {
   /// nil: a violated constraint fails the statement.
   package var skipping: Skipping?
   package var returning: Returning?
+  /// Whether it returns the `ctid` of a table without a primary key. No row may be inserted again then.
+  package var returnsRowNumbers = false
   /// Whether the statement reads `xmin`, and so warns if an updated row keeps its values.
   package var watchesXmin = false
   /// How updated rows count; nil: once.
@@ -227,6 +229,15 @@ package struct RowwisePlan: Sendable {
     return [.insert, .update, .delete].filter { event in
       event == .insert && inserts || search?.actions.contains { $0.event == event } == true
     }
+  }
+}
+
+extension SQLError {
+  /// A shard may renumber new rows after their statement has run, so that transactions get different numbers.
+  package static var unknownRowNumber: SQLError {
+    SQLError(
+      .featureNotSupported, "RETURNING ctid is not supported for inserted or moved rows of a table without a primary key",
+      hint: "Add a primary key.")
   }
 }
 

@@ -90,14 +90,13 @@ struct InlinedRows: AnalyzerPart {
     }
   }
 
-  /// Whether an aggregate names only columns of the arguments, as `sum($1)` does. SQLite would take it for one of their query.
+  /// SQLite takes `sum($1)` for an aggregate of the query that supplies the argument. The writer has no column that could prevent it.
   private func aggregatesOuterColumns(_ body: Query) -> Bool {
     let (outer, rangeTable) = (Set(call.arguments.flatMap(\.relations)), analyzer.rangeTable)
     var (walker, isFound) = (QueryWalker(rangeTable: rangeTable), false)
     walker.onExpression = { value in
       for aggregate in value.aggregates {
-        let named = QueryWalker.outerRelations(of: .aggregate(aggregate), rangeTable)
-        if !named.isEmpty, named.isSubset(of: outer) { isFound = true }
+        if !QueryWalker.outerRelations(of: .aggregate(aggregate), rangeTable).isDisjoint(with: outer) { isFound = true }
       }
     }
     if !outer.isEmpty { walker.walk(body) }

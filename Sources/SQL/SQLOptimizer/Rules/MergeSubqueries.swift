@@ -28,7 +28,7 @@ struct MergeSubqueries {
       !entry.isLateral, !entry.isIsland, case .select(let select) = inner.body, isPlain(inner, select),
       inner.orderBy.isEmpty || query.ownRelations.count == 1,
       inner.orderBy.isEmpty && !select.targets.contains(where: \.hasSubquery) || takesFirstRows(query, outer),
-      let first = select.from.first
+      let first = select.from.first, keepsAggregates(of: query, replacing: id, by: select.targets, inner.ownRelations)
     else { return nil }
     let joined = select.from.dropFirst().reduce(first) { .join(.inner, $0, $1, condition: nil) }
     outer.from = outer.from.flatMap { $0 == .relation(id) ? select.from : [$0.replacing(.relation(id), by: joined)] }
@@ -67,7 +67,8 @@ struct MergeSubqueries {
   private func merge(_ values: [TypedExpression], of id: Int, into query: Query) -> Query? {
     guard case .select(var outer) = query.body, query.ownRelations.count > 1, !values.isEmpty,
       !outer.from.contains(where: \.hasRightOrFullJoin),
-      values.allSatisfy({ SQLWriter.isFixed($0) && !$0.mustStayLocal })
+      values.allSatisfy({ SQLWriter.isFixed($0) && !$0.mustStayLocal }),
+      keepsAggregates(of: query, replacing: id, by: values, [])
     else { return nil }
     var (conditions, isFound) = ([outer.condition], false)
     func without(_ node: FromNode) -> FromNode? {
@@ -85,6 +86,14 @@ struct MergeSubqueries {
     outer.condition = .all(conditions.flatMap { $0?.conjuncts ?? [] })
     return rewriter.rangeTable.replace(in: query.with(outer)) { part in
       if case .column(id, let index, _) = part { values[index] } else { nil }
+    }
+  }
+
+  /// false if an aggregate would be left with columns of outer queries only. SQLite would take it for one of theirs.
+  private func keepsAggregates(of query: Query, replacing id: Int, by values: [TypedExpression], _ added: [Int]) -> Bool {
+    query.ownExpressions.flatMap(\.aggregates).allSatisfy { aggregate in
+      let named = TypedExpression.aggregate(aggregate).substituting(id, values).relations
+      return named.isEmpty || !named.isDisjoint(with: query.ownRelations + added)
     }
   }
 

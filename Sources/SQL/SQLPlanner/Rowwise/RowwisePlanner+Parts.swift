@@ -116,15 +116,7 @@ extension RowwisePlanner {
     // Another analyzer: the statement needs no privilege to read what this returns.
     let own = Analyzer(planner: analyzer.planner, text: analyzer.context.text)
     own.written.hasFittedRows = if case .rows(.rows, _) = source { false } else { true }
-    var inserter = try InsertPlanner(statement, own, into: table)
-    inserter.returnsIdentity = analyzer.rangeTable.columns(in: returning.values, of: [target.relation]).contains {
-      if case .column(let id, let index, _) = $0 {
-        analyzer.rangeTable[id].columns[index].name == RangeTable.rowColumn
-      } else {
-        false
-      }
-    }
-    let plan = try inserter.finish(.rows(slots: [])).0
+    let plan = try InsertPlanner(statement, own, into: table).finish(.rows(slots: [])).0
     analyzer.dependencies.useFunctions(of: plan.checks)
     return plan
   }
@@ -161,6 +153,8 @@ extension RowwisePlanner {
     plan.isRepeatable = neededColumns != nil && !isOneOfSeveral && plan.search?.rowLocks?.targets.count == 1
     guard !returning.values.isEmpty else { return plan }
     try refuseRules(Trigger.Kind(plan.events), only: .instead, in: "RETURNING")
+    plan.returnsRowNumbers = analyzer.rangeTable.readsRowNumber(of: target.relation, in: returning.values)
+    if plan.returnsRowNumbers, plan.events.contains(.insert) { throw .unknownRowNumber }
     let values = returning.values.map { value in
       analyzer.rangeTable.replace(in: value) { part in
         others.firstIndex(of: part).map { .column(relation: target.relation, index: width + $0, part.type) }
@@ -316,5 +310,14 @@ extension RowwisePlanner {
       oldColumns: compared, newColumns: named, returnedColumns: returns ? returned : nil,
       checks: checks, computed: computed,
       template: writer.template(text, columnCount: returns ? returned.count + 1 : 0))
+  }
+}
+
+extension RangeTable {
+  /// Whether the values contain the `ctid` of this entry, and its table has no primary key.
+  func readsRowNumber(of id: Int, in values: [TypedExpression]) -> Bool {
+    columns(in: values, of: [id]).contains {
+      if case .column(_, let index, _) = $0 { self[id].columns[index].name == Self.rowColumn } else { false }
+    }
   }
 }

@@ -83,20 +83,12 @@ DELETE FROM keyless USING (VALUES (1)) v (m) WHERE n = m RETURNING keyless.ctid;
 --> [ctid type 27]
 --> (0,2)
 --> DELETE 1
--- Keys that swap are written again, and get new numbers.
+-- A shard may renumber the rows that a statement has inserted. Rows whose keys swap are inserted again.
+INSERT INTO keyless VALUES (7) RETURNING ctid;
 CREATE TABLE ranked (n int UNIQUE) WITH (shard = 1);
---> CREATE TABLE
 INSERT INTO ranked VALUES (1), (2), (3), (9);
---> INSERT 0 4
+INSERT INTO ranked VALUES (1) ON CONFLICT (n) DO UPDATE SET n = (SELECT 5 FROM few LIMIT 1) RETURNING ctid;
 UPDATE ranked SET n = 4 - n WHERE n < 9 RETURNING ctid, n;
---> [ctid type 27 | n int4]
---> (0,5) | 3
---> (0,6) | 2
---> (0,7) | 1
---> UPDATE 3
+UPDATE ranked SET n = n + 1 WHERE n = 9 RETURNING ctid, n;
+UPDATE ranked SET n = n WHERE xmin::text <> '' RETURNING ctid, n;
 SELECT ctid, n FROM ranked;
---> [ctid type 27 | n int4]
---> (0,4) | 9
---> (0,5) | 3
---> (0,6) | 2
---> (0,7) | 1
