@@ -332,7 +332,8 @@ package final class StorageClient: ShardAccess {
     let asking = shards.map { shard in
       Task { @LoopActor in
         await ShardUsage.ask(
-          replicas: shard.replicas, timeoutMilliseconds: Self.transactionsMilliseconds, graceMilliseconds: Self.waitsMilliseconds,
+          replicas: shard.replicas, timeoutMilliseconds: Self.transactionsMilliseconds,
+          graceMilliseconds: Self.waitsMilliseconds,
           channel: { channel(to: $0) })
       }
     }

@@ -236,7 +236,8 @@ extension SQLError {
   /// A shard may renumber new rows after their statement has run, so that transactions get different numbers.
   package static var unknownRowNumber: SQLError {
     SQLError(
-      .featureNotSupported, "RETURNING ctid is not supported for inserted or moved rows of a table without a primary key",
+      .featureNotSupported,
+      "RETURNING ctid is not supported for inserted or moved rows of a table without a primary key",
       hint: "Add a primary key.")
   }
 }

@@ -90,7 +90,8 @@ struct MergeSubqueries {
   }
 
   /// false if an aggregate would be left with columns of outer queries only. SQLite would take it for one of theirs.
-  private func keepsAggregates(of query: Query, replacing id: Int, by values: [TypedExpression], _ added: [Int]) -> Bool {
+  private func keepsAggregates(of query: Query, replacing id: Int, by values: [TypedExpression], _ added: [Int]) -> Bool
+  {
     query.ownExpressions.flatMap(\.aggregates).allSatisfy { aggregate in
       let named = TypedExpression.aggregate(aggregate).substituting(id, values).relations
       return named.isEmpty || !named.isDisjoint(with: query.ownRelations + added)

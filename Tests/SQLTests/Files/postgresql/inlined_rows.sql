@@ -314,6 +314,10 @@ SELECT id, (SELECT a + b + c FROM scaled(id)) AS scaled, (SELECT * FROM shifted(
 --> 2 | 28 | 9 | 6
 --> 3 | 39 | 12 | 9
 SELECT w.id, (SELECT sum(x) FROM (SELECT w.id AS x FROM weight) s), (SELECT sum(w.id + a) FROM weight, abs(-1) a) FROM weight w;
+--> [id int4 | sum int8 | sum int8]
+--> 1 | 3 | 6
+--> 2 | 6 | 9
+--> 3 | 9 | 12
 SELECT w.id, (SELECT sum(w.id + one) FROM (SELECT 1 AS one FROM weight) s),
   (SELECT sum(CASE WHEN 1 = 0 THEN id ELSE w.id END) FROM weight) FROM weight w;
 --> [id int4 | sum int8 | sum int8]
