@@ -40,10 +40,10 @@ UNTIMED = {
     "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests", "RaftTests",
     "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SQLiteTests", "SegmentedLogTests",
     "SimulatorTests", "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "mutants"}
-# These have generous timeouts, so they give way to the other targets, but end before ClusterTests begins.
-PATIENT = {"MySQLTablesTests", "SQLTests"}
-# The usual run has time for one check of each pair. The share chooses it.
-ALTERNATING = [("check-lives", "check-lives-mysql"), ("check-sessions", "partitions")]
+# These have generous timeouts, like SQLTests, so they give way to the other targets.
+PATIENT = {"MySQLTablesTests", "SQLiteEngineTests"}
+# The usual run has time for one check of each group. The share chooses it.
+ALTERNATING = [("check-lives", "check-lives-mysql", "check-audit"), ("check-sessions", "partitions")]
 # It also has time for only one of these, in one of its layouts. Splitting tables takes the time of the joins.
 GENERATED = {"joins": list(LAYOUTS), "paths-mysql": list(MYSQL_LAYOUTS)}
 # These need a quiet machine, so they run when all others have ended.
@@ -118,8 +118,8 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
             chosen, layout = runs[number % len(runs)]
             checks[chosen] += ["--layouts", layout, *(["--joins", "0"] if layout == "pieces" else [])]
             names -= GENERATED.keys() - {chosen}
-            for pair in ALTERNATING:
-                del checks[pair[number % 2]]
+            for group in ALTERNATING:
+                names -= set(group) - {group[number % len(group)]}
         search = checks.pop("mutants")
         checks |= {f"mutants.{name}": [*search, "--mutant", name] for name in share.mutants}
         checks |= long_checks(share, tests, program)
@@ -185,12 +185,10 @@ class Run:
         compiler = {"build-tests": ["tools/build", "--only-tests", *options]}
         needs_tests = bool(only(checks, {*test_targets(), "long"}))
         self.lanes([only(checks, EARLY), yielding(compiler if needs_tests else {}, 15)], suffix)
-        with ThreadPoolExecutor() as pool:
-            untimed = pool.submit(self.lane, yielding(only(checks, UNTIMED), 19), suffix)
-            foreground = only(checks, set(checks).difference(EARLY, UNTIMED, PATIENT, ALONE, {"ClusterTests"}))
-            self.lanes([foreground, yielding(only(checks, PATIENT), 10)], suffix)
-            self.lane(only(checks, {"ClusterTests"}), suffix)
-            untimed.result()
+        foreground = only(checks, set(checks).difference(EARLY, UNTIMED, PATIENT, ALONE, {"SQLTests", "ClusterTests"}))
+        background = yielding(only(checks, UNTIMED), 19) | yielding(only(checks, PATIENT), 10)
+        self.lanes([foreground, yielding(only(checks, {"SQLTests"}), 10), background], suffix)
+        self.lane(only(checks, {"ClusterTests"}), suffix)
         self.lane(only(checks, ALONE), suffix)
 
     def report(self) -> None:

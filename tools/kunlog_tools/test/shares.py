@@ -15,7 +15,7 @@ IMPORTS = ["postgresql", "mariadb", "postgresql-values", "mariadb-values", "mari
 USUAL_STREAMS = [*(name for group in SUBSCRIBERS for name in group), *IMPORTS]
 LONG_STREAMS = [name for name in CHECKS if name not in USUAL_STREAMS]
 # Every run has one of these groups.
-MYSQL_SHARD_PARTS = [["quickstart", "alterations", "moves"], ["queues", "twins"]]
+MYSQL_SHARD_PARTS = [["quickstart"], ["alterations", "moves"], ["queues"], ["twins"]]
 
 
 @dataclass(frozen=True)
