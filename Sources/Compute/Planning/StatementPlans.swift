@@ -389,8 +389,7 @@ package final class StatementPlans {
     PlanCache.Context(
       declaredTypes: declaredTypes, session.info,
       formats: session.formats, variables: session.routines.statement?.variables, ignoresPolicies: session.isAltering,
-      disabledRules: session.statementSettings.disabledRules, forcedPath: session.statementSettings.forcedPath,
-      skippedRule: session.statementSettings.skippedRule)
+      plannerSettings: session.statementSettings.plannerSettings)
   }
 
   // MARK: Threads

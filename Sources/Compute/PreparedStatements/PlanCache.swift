@@ -47,18 +47,15 @@ package final class PlanCache {
     var mysql: MySQLSettings
     package var variables: RoutineVariables?
     package var ignoresPolicies: Bool
-    var disabledRules: [Rule]
-    var forcedPath: Int
-    var skippedRule: String
+    var plannerSettings: [String]
 
     package init(
       declaredTypes: [UInt32], _ session: SessionInfo, formats: ValueFormats, variables: RoutineVariables?,
-      ignoresPolicies: Bool, disabledRules: [Rule], forcedPath: Int, skippedRule: String
+      ignoresPolicies: Bool, plannerSettings: [String]
     ) {
-      (self.forcedPath, self.skippedRule) = (forcedPath, skippedRule)
       (user, database, searchPath, timeZone) = (session.user, session.database, session.searchPath, session.timeZone)
       (self.declaredTypes, self.formats, self.variables) = (declaredTypes, formats, variables)
-      (self.ignoresPolicies, self.disabledRules, mysql) = (ignoresPolicies, disabledRules, session.mysql)
+      (self.ignoresPolicies, self.plannerSettings, mysql) = (ignoresPolicies, plannerSettings, session.mysql)
     }
   }
 

@@ -18,7 +18,7 @@ extension QueryExecution {
   /// Whether the entries are complete, and where the plan expects them, at the moment that the query reads.
   func canRead(_ source: EntrySource, at own: ClusterSnapshot? = nil) -> Bool {
     // A prepared statement keeps its plan when the setting changes.
-    guard !session.statementSettings.disabledRules.contains(.globalIndexes), !session.hasOwnCatalog, !session.isAltering
+    guard session.statementSettings.usesGlobalIndexes, !session.hasOwnCatalog, !session.isAltering
     else { return false }
     let transaction = session.transaction
     guard let snapshot = transaction?.snapshot ?? shared ?? own else {

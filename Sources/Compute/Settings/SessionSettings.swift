@@ -236,17 +236,19 @@ package struct StatementSettings {
   package let isReplica: Bool
   package let belongToTransaction: Bool
   package let workMemoryBytes: Int
-  package let disabledRules: [Rule]
-  package let forcedPath: Int
-  package let skippedRule: String
+  /// The planner's settings that differ from their defaults, as `name=value`.
+  package let plannerSettings: [String]
+  package let usesGlobalIndexes: Bool
   package let replicaReading: ReplicaReading?
 
   package init(_ settings: SessionSettings) {
     (replicaReading, belongToTransaction) = (ReplicaReading(settings), settings.belongToTransaction)
     workMemoryBytes = settings.bytes("work_mem")
-    disabledRules = Rule.allCases.filter { !settings.flag($0.settingName) }
-    forcedPath = Int(settings.known(PathPlanner.forcedPathSetting)) ?? 0
-    skippedRule = settings.known(Optimizer.skippedRuleSetting)
+    plannerSettings = SettingTable.planner.compactMap { setting in
+      let value = settings.known(setting.name)
+      return value == setting.standard ? nil : "\(setting.name)=\(value)"
+    }
+    usesGlobalIndexes = settings.flag(Rule.globalIndexes.settingName)
     timeoutMilliseconds = settings.milliseconds("statement_timeout")
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
     deadlockNanoseconds = UInt64(settings.milliseconds("deadlock_timeout")) * 1_000_000

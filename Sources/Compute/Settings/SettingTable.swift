@@ -25,14 +25,14 @@ package enum SettingTable {
     Dictionary(uniqueKeysWithValues: settings.map { (ExactText($0.name.lowercased()), $0.standard) })
   }
 
-  private static let used: [SettingDefinition] = reported + effective + search + rules + accepted + shown
+  private static let used: [SettingDefinition] = reported + effective + search + planner + accepted + shown
 
   private static let search = SearchSettings.defaults.enumerated().map {
     SettingDefinition(
       name: $1.name, kind: $0 == 0 ? .searchConfiguration : .real(minimum: 0, maximum: 1), standard: $1.value)
   }
 
-  private static let rules =
+  static let planner =
     Rule.allCases.map {
       SettingDefinition(name: $0.settingName, kind: .boolean, standard: "on", summary: $0.summary)
     } + [

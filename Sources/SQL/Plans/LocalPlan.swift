@@ -6,12 +6,8 @@ package struct LocalPlan: Sendable {
   package var steps = LocalSteps()
   package var lookups: LookupPlan?
 
-  package init(
-    inputs: [LocalInput], sql: String, parameters: [PlanParameter], steps: LocalSteps = LocalSteps(),
-    lookups: LookupPlan? = nil
-  ) {
+  package init(inputs: [LocalInput], sql: String, parameters: [PlanParameter]) {
     (self.inputs, self.sql, self.parameters) = (inputs, sql, parameters)
-    (self.steps, self.lookups) = (steps, lookups)
   }
 }
 
@@ -35,13 +31,9 @@ package struct LocalInput: Sendable {
   package var orderSQL: String?
   package var searchesRanges = false
 
-  package init(
-    table: String, createSQL: String, columnCount: Int, source: Source, narrowing: Narrowing = Narrowing(),
-    estimate: RowEstimate = RowEstimate(), orderSQL: String? = nil, searchesRanges: Bool = false
-  ) {
+  package init(table: String, createSQL: String, columnCount: Int, source: Source) {
     (self.table, self.createSQL, self.columnCount) = (table, createSQL, columnCount)
-    (self.source, self.narrowing, self.estimate) = (source, narrowing, estimate)
-    (self.orderSQL, self.searchesRanges) = (orderSQL, searchesRanges)
+    self.source = source
   }
 }
 

@@ -304,11 +304,10 @@ package struct MergePlan: Sendable {
 
   package init(
     placement: Placement, template: SQLTemplate, order: [MergeKey], limit: PlanParameter? = nil,
-    offset: PlanParameter? = nil, visibleColumns: Int, probes: [EntryProbe] = []
+    offset: PlanParameter? = nil, visibleColumns: Int
   ) {
     (self.placement, self.template, self.order) = (placement, template, order)
     (self.limit, self.offset, self.visibleColumns) = (limit, offset, visibleColumns)
-    self.probes = probes
   }
 }
 
@@ -415,13 +414,10 @@ package struct InsertPlan: Sendable {
 
     package init(
       column: Int, sequence: ObjectID, replacesZero: Bool, isReturned: Bool, remembersExisting: Bool,
-      check: Check? = nil, announcesExplicitValues: Bool = false, rowCount: Int = 1, reuse: Reuse? = nil,
-      leavesGaps: Bool = true, reportsExplicitValue: Bool = true, replacesNull: Bool = true
+      replacesNull: Bool = true
     ) {
       (self.column, self.sequence, self.replacesZero) = (column, sequence, replacesZero)
-      (self.isReturned, self.remembersExisting, self.check) = (isReturned, remembersExisting, check)
-      (self.announcesExplicitValues, self.rowCount, self.reuse) = (announcesExplicitValues, rowCount, reuse)
-      (self.leavesGaps, self.reportsExplicitValue, self.replacesNull) = (leavesGaps, reportsExplicitValue, replacesNull)
+      (self.isReturned, self.remembersExisting, self.replacesNull) = (isReturned, remembersExisting, replacesNull)
     }
 
     /// Where the values that rows already have are looked for.
@@ -486,13 +482,10 @@ package struct ModifyPlan: Sendable {
   package var lockOrder: [QueryPlan] = []
 
   package init(
-    event: Trigger.Kind, relation: RelationAccess, template: SQLTemplate, isKeyed: Bool, checks: ReferenceChecks? = nil,
-    fallback: (states: [SQLState], plan: WritePlan)? = nil, counter: (sequence: ObjectID, value: PlanParameter)? = nil,
-    lockOrder: [QueryPlan] = []
+    event: Trigger.Kind, relation: RelationAccess, template: SQLTemplate, isKeyed: Bool, checks: ReferenceChecks? = nil
   ) {
     (self.event, self.relation, self.template) = (event, relation, template)
-    (self.isKeyed, self.checks, self.fallback) = (isKeyed, checks, fallback)
-    (self.counter, self.lockOrder) = (counter, lockOrder)
+    (self.isKeyed, self.checks) = (isKeyed, checks)
   }
 }
 
@@ -549,10 +542,9 @@ package struct RowLocks: Sendable {
   /// Whether rows are locked in the query's order, rather than by their keys.
   package var isSorted = false
 
-  package init(targets: [Target], wait: LockWait, visibleColumns: Int, isLimited: Bool = false, isSorted: Bool = false)
-  {
+  package init(targets: [Target], wait: LockWait, visibleColumns: Int, isSorted: Bool = false) {
     (self.targets, self.wait, self.visibleColumns) = (targets, wait, visibleColumns)
-    (self.isLimited, self.isSorted) = (isLimited, isSorted)
+    self.isSorted = isSorted
   }
 }
 

@@ -12,10 +12,5 @@ package struct ReadLock: Sendable {
   /// Set for INSERT … SELECT and the UPDATE of one table, which lock nothing at READ COMMITTED.
   package var needsRepeatableRead = false
 
-  package init(
-    rows: QueryPlan, sizeProbe: QueryPlan? = nil, matchingRows: QueryPlan? = nil, needsRepeatableRead: Bool = false
-  ) {
-    (self.rows, self.sizeProbe, self.matchingRows) = (rows, sizeProbe, matchingRows)
-    self.needsRepeatableRead = needsRepeatableRead
-  }
+  package init(rows: QueryPlan) { self.rows = rows }
 }

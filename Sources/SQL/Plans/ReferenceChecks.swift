@@ -53,12 +53,8 @@ package struct ReferenceChecks: Sendable {
     /// The columns that decide the partition, with the places of their old and new values.
     package var routed: [(column: Int, old: Int, new: Int)] = []
 
-    package init(
-      reference: Reference, old: [Int], new: [Int]? = nil, partition: PartitionRouter? = nil,
-      closedPartition: String? = nil, routed: [(column: Int, old: Int, new: Int)] = []
-    ) {
+    package init(reference: Reference, old: [Int], new: [Int]? = nil) {
       (self.reference, self.old, self.new) = (reference, old, new)
-      (self.partition, self.closedPartition, self.routed) = (partition, closedPartition, routed)
     }
 
     /// Whether a row was, or is now, in the referenced table.
@@ -93,14 +89,7 @@ package struct ReferenceChecks: Sendable {
   package var written: [Int] = []
   package var former: [Int] = []
 
-  package init(
-    tableID: ObjectID, distinct: [Distinct] = [], referencing: [Referencing] = [], referenced: [Referenced] = [],
-    postponed: [Postponed] = [], written: [Int] = [], former: [Int] = []
-  ) {
-    (self.tableID, self.distinct, self.referencing) = (tableID, distinct, referencing)
-    (self.referenced, self.postponed, self.written) = (referenced, postponed, written)
-    self.former = former
-  }
+  package init(tableID: ObjectID) { self.tableID = tableID }
   /// The number of returned values.
   package var columnCount: Int { written.count + former.count }
 

@@ -14,10 +14,8 @@ package struct RequiredAccess: Sendable, Hashable {
   /// By attribute number. These are enough without the privileges on the whole relation.
   package var columns: [Int: Privileges] = [:]
 
-  package init(relation: ObjectID, viewOwner: ObjectID? = nil, privileges: Privileges, columns: [Int: Privileges] = [:])
-  {
+  package init(relation: ObjectID, viewOwner: ObjectID? = nil, privileges: Privileges) {
     (self.relation, self.viewOwner, self.privileges) = (relation, viewOwner, privileges)
-    self.columns = columns
   }
 
   /// Whether rows change. FOR UPDATE needs the privilege to update too, but names no column.

@@ -14,11 +14,8 @@ package struct StatementPart: Sendable {
   /// For a query with SKIP LOCKED: whether the statement updates and deletes only rows that it has locked.
   package var locksAllTargets = false
 
-  package init(
-    name: String, title: String, statement: AnalyzedStatement, followsMain: Bool = false, locksAllTargets: Bool = false
-  ) {
+  package init(name: String, title: String, statement: AnalyzedStatement) {
     (self.name, self.title, self.statement) = (name, title, statement)
-    (self.followsMain, self.locksAllTargets) = (followsMain, locksAllTargets)
   }
 }
 

@@ -16,12 +16,8 @@ package struct UniqueKey: Sendable, Hashable {
   /// The functions that `parts` calls or has inlined.
   package var functions: [ExactText: [FunctionDefinition]] = [:]
 
-  package init(
-    indexID: ObjectID, columns: [Int], parts: [PlanParameter]? = nil, nullsAreEqual: Bool, pieceColumn: Int? = nil,
-    functions: [ExactText: [FunctionDefinition]] = [:]
-  ) {
-    (self.indexID, self.columns, self.parts) = (indexID, columns, parts)
-    (self.nullsAreEqual, self.pieceColumn, self.functions) = (nullsAreEqual, pieceColumn, functions)
+  package init(indexID: ObjectID, columns: [Int], nullsAreEqual: Bool) {
+    (self.indexID, self.columns, self.nullsAreEqual) = (indexID, columns, nullsAreEqual)
   }
 }
 

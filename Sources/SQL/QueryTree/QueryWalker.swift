@@ -10,13 +10,8 @@ package struct QueryWalker {
   package var onRelation: (Int) -> Void = { _ in }
   package var entersIslands = true
 
-  package init(
-    rangeTable: RangeTable, onExpression: @escaping (TypedExpression) -> Void = { _ in },
-    onQuery: @escaping (Query) -> Void = { _ in }, onRelation: @escaping (Int) -> Void = { _ in },
-    entersIslands: Bool = true
-  ) {
-    (self.rangeTable, self.onExpression, self.onQuery) = (rangeTable, onExpression, onQuery)
-    (self.onRelation, self.entersIslands) = (onRelation, entersIslands)
+  package init(rangeTable: RangeTable, entersIslands: Bool = true) {
+    (self.rangeTable, self.entersIslands) = (rangeTable, entersIslands)
   }
 
   package func walk(_ query: Query) {

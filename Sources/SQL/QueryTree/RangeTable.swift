@@ -56,13 +56,11 @@ package struct RangeTable {
 
     package init(
       name: String, columns: [Column], source: Source, isLateral: Bool = false, isIsland: Bool = false,
-      isMaterialized: Bool = false, indexes: TableIndexes = TableIndexes(), scanOrder: [SortKey] = [],
-      hints: IndexHints? = nil, alias: String? = nil, functionResult: SQLType? = nil
+      isMaterialized: Bool = false, functionResult: SQLType? = nil
     ) {
       (self.name, self.columns, self.source) = (name, columns, source)
       (self.isLateral, self.isIsland, self.isMaterialized) = (isLateral, isIsland, isMaterialized)
-      (self.indexes, self.scanOrder, self.hints) = (indexes, scanOrder, hints)
-      (self.alias, self.functionResult) = (alias, functionResult)
+      self.functionResult = functionResult
     }
   }
   /// A function that returns rows with one column, and with their number for WITH ORDINALITY.

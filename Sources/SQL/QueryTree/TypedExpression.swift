@@ -157,11 +157,9 @@ package struct TypedFrame: Hashable {
   /// Set if an offset has months.
   package var calendar: CalendarFrame?
 
-  package init(
-    unit: WindowFrame.Unit, start: Bound, end: Bound, exclusion: WindowFrame.Exclusion, calendar: CalendarFrame? = nil
-  ) {
+  package init(unit: WindowFrame.Unit, start: Bound, end: Bound, exclusion: WindowFrame.Exclusion) {
     (self.unit, self.start, self.end) = (unit, start, end)
-    (self.exclusion, self.calendar) = (exclusion, calendar)
+    self.exclusion = exclusion
   }
 }
 
@@ -237,13 +235,8 @@ package struct Query: Hashable {
   /// Whether it is a MySQL view with ALGORITHM=TEMPTABLE.
   package var isTemptable = false
 
-  package init(
-    commonTables: [CommonTableQuery] = [], body: Body, columns: [Column], orderBy: [SortKey] = [],
-    limit: TypedExpression? = nil, offset: TypedExpression? = nil, outputRelation: Int = 0, isTemptable: Bool = false
-  ) {
-    (self.commonTables, self.body, self.columns) = (commonTables, body, columns)
-    (self.orderBy, self.limit, self.offset) = (orderBy, limit, offset)
-    (self.outputRelation, self.isTemptable) = (outputRelation, isTemptable)
+  package init(body: Body, columns: [Column], outputRelation: Int = 0) {
+    (self.body, self.columns, self.outputRelation) = (body, columns, outputRelation)
   }
 
   /// The other fields seldom tell two queries apart, and `columns` would double the work.
@@ -291,12 +284,11 @@ package struct Select: Hashable {
   package init(
     distinct: Distinct = .no, targets: [TypedExpression], from: [FromNode] = [], condition: TypedExpression? = nil,
     groupBy: [TypedExpression] = [], having: TypedExpression? = nil, hasAggregates: Bool = false,
-    hasWindows: Bool = false, isOrdered: Bool = false, rowOrder: [SortKey] = [], collectsFirstKeys: Bool = false
+    hasWindows: Bool = false, isOrdered: Bool = false
   ) {
     (self.distinct, self.targets, self.from) = (distinct, targets, from)
     (self.condition, self.groupBy, self.having) = (condition, groupBy, having)
     (self.hasAggregates, self.hasWindows, self.isOrdered) = (hasAggregates, hasWindows, isOrdered)
-    (self.rowOrder, self.collectsFirstKeys) = (rowOrder, collectsFirstKeys)
   }
 
   /// Whether rows are grouped, possibly into a single group.

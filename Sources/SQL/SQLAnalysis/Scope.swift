@@ -17,11 +17,9 @@ package final class Scope {
     package var access: (place: Int, attribute: Int)?
 
     package init(
-      name: String, expression: TypedExpression, isNotNull: Bool = false, isInvisible: Bool = false,
-      tableOID: UInt32 = 0, columnNumber: Int = 0, access: (place: Int, attribute: Int)? = nil
+      name: String, expression: TypedExpression, isNotNull: Bool = false, access: (place: Int, attribute: Int)? = nil
     ) {
       (self.name, self.expression, self.isNotNull) = (name, expression, isNotNull)
-      (self.isInvisible, self.tableOID, self.columnNumber) = (isInvisible, tableOID, columnNumber)
       self.access = access
     }
   }
@@ -49,13 +47,11 @@ package final class Scope {
     var fieldNames: [String]?
 
     package init(
-      name: String, schema: String? = nil, columns: [Column], isRelationVisible: Bool = true, visibleColumns: [Column],
-      hasName: Bool = true, mayBeMissing: Bool = false, joinCondition: TypedExpression? = nil, isScalar: Bool = false,
-      isJoin: Bool = false, relationOID: UInt32? = nil, fieldNames: [String]? = nil
+      name: String, schema: String? = nil, columns: [Column], visibleColumns: [Column], hasName: Bool = true,
+      isScalar: Bool = false, isJoin: Bool = false, relationOID: UInt32? = nil, fieldNames: [String]? = nil
     ) {
       (self.name, self.schema, self.columns) = (name, schema, columns)
-      (self.isRelationVisible, self.visibleColumns, self.hasName) = (isRelationVisible, visibleColumns, hasName)
-      (self.mayBeMissing, self.joinCondition, self.isScalar) = (mayBeMissing, joinCondition, isScalar)
+      (self.visibleColumns, self.hasName, self.isScalar) = (visibleColumns, hasName, isScalar)
       (self.isJoin, self.relationOID, self.fieldNames) = (isJoin, relationOID, fieldNames)
     }
   }

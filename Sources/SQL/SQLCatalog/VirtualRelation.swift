@@ -29,10 +29,8 @@ package struct VirtualRelation: Sendable {
   /// Columns by whose values rows are found, by their indexes.
   package var keys: [Int: CatalogKey] = [:]
 
-  package init(
-    schema: String, name: String, oid: UInt32, columns: [Column], content: Content, keys: [Int: CatalogKey] = [:]
-  ) {
+  package init(schema: String, name: String, oid: UInt32, columns: [Column], content: Content) {
     (self.schema, self.name, self.oid) = (schema, name, oid)
-    (self.columns, self.content, self.keys) = (columns, content, keys)
+    (self.columns, self.content) = (columns, content)
   }
 }

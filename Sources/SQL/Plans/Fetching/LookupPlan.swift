@@ -37,11 +37,9 @@ package struct TableLookup: Sendable {
     /// If so, even an unsorted page must be the beginning of each larger one. EXISTS takes any rows.
     package var isUnderLimit = false
 
-    package init(
-      order: [MergeKey], keepsTies: Bool, isInnerLoop: Bool, boundary: Int? = nil, isUnderLimit: Bool = false
-    ) {
+    package init(order: [MergeKey], keepsTies: Bool, isInnerLoop: Bool, boundary: Int? = nil) {
       (self.order, self.keepsTies, self.isInnerLoop) = (order, keepsTies, isInnerLoop)
-      (self.boundary, self.isUnderLimit) = (boundary, isUnderLimit)
+      self.boundary = boundary
     }
   }
 

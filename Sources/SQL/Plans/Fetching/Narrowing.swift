@@ -34,12 +34,11 @@ package struct Narrowing: Sendable {
     package var searches: [EntrySearch] = []
 
     package init(
-      source: Int, sourceColumn: Int, sql: String, name: String, type: SQLType, access: Access, distinctValues: Double,
-      partitioning: (tree: PartitionTree, column: Int)? = nil, searches: [EntrySearch] = []
+      source: Int, sourceColumn: Int, sql: String, name: String, type: SQLType, access: Access, distinctValues: Double
     ) {
       (self.source, self.sourceColumn, self.sql) = (source, sourceColumn, sql)
       (self.name, self.type, self.access) = (name, type, access)
-      (self.distinctValues, self.partitioning, self.searches) = (distinctValues, partitioning, searches)
+      self.distinctValues = distinctValues
     }
   }
 
@@ -81,13 +80,7 @@ package struct Narrowing: Sendable {
   package var links: [Link] = []
   package var prefix: Prefix?
 
-  package init(
-    filter: Access? = nil, estimate: Estimate? = nil, isIsland: Bool = false, branch: Int? = nil, links: [Link] = [],
-    prefix: Prefix? = nil
-  ) {
-    (self.filter, self.estimate, self.isIsland) = (filter, estimate, isIsland)
-    (self.branch, self.links, self.prefix) = (branch, links, prefix)
-  }
+  package init(filter: Access? = nil) { self.filter = filter }
 
   func bound(_ values: [StoredValue]) -> Narrowing {
     guard var prefix else { return self }

@@ -45,19 +45,11 @@ package struct RowwisePlan: Sendable {
     package init(
       query: QueryPlan, relation: RelationAccess? = nil, keyCount: Int, oldColumns: [Int], newColumns: [Int],
       otherCount: Int, actions: [(event: Trigger.Kind, columns: Set<ExactText>, late: LateValues?)],
-      isMerge: Bool = false, keepsSourceOrder: Bool = false, earlyRoutines: Set<ObjectID> = [],
-      rowLocks: RowLocks? = nil, cascadesToItself: Bool = false, counter: (column: Int, sequence: ObjectID)? = nil,
-      nullingKeys: [ForeignKeyDefinition] = [], retestedColumns: [Int] = [],
-      regenerated: [ComputedValues.Generated] = [], isLimited: Bool = false, lateLimit: Int? = nil,
-      skippedRowChecks: SkippedRowChecks? = nil
+      rowLocks: RowLocks? = nil
     ) {
       (self.query, self.relation, self.keyCount) = (query, relation, keyCount)
       (self.oldColumns, self.newColumns, self.otherCount) = (oldColumns, newColumns, otherCount)
-      (self.actions, self.isMerge, self.keepsSourceOrder) = (actions, isMerge, keepsSourceOrder)
-      (self.earlyRoutines, self.rowLocks, self.cascadesToItself) = (earlyRoutines, rowLocks, cascadesToItself)
-      (self.counter, self.nullingKeys, self.retestedColumns) = (counter, nullingKeys, retestedColumns)
-      (self.regenerated, self.isLimited, self.lateLimit) = (regenerated, isLimited, lateLimit)
-      self.skippedRowChecks = skippedRowChecks
+      (self.actions, self.rowLocks) = (actions, rowLocks)
     }
   }
 
@@ -204,23 +196,10 @@ package struct RowwisePlan: Sendable {
 
   package init(
     table: TableDefinition, isView: Bool, source: Source, hidden: [HiddenColumn],
-    conflict: (search: Search, parameterCount: Int)? = nil, insertion: InsertPlan? = nil, upsert: InsertPlan? = nil,
-    changes: [Trigger.Kind: KeyedChange] = [:], reinsertsRows: Bool = false, checks: [Check] = [],
-    skipping: Skipping? = nil, returning: Returning? = nil, watchesXmin: Bool = false, counting: RowCounting? = nil,
-    updateTimes: [(column: Int, value: PlanParameter)] = [], nullReplacements: [NullReplacement] = [],
-    rules: RulePlan = RulePlan(), isStepwise: Bool = false, hasReadingCondition: Bool = false, tracksRows: Bool = false,
-    isHeir: Bool = false, companions: [RowwisePlan] = [], replay: [RowwisePlan] = [], replayMaySucceed: Bool = false,
-    isOneOfSeveral: Bool = false, isRepeatable: Bool = false
+    conflict: (search: Search, parameterCount: Int)? = nil
   ) {
     (self.table, self.isView, self.source) = (table, isView, source)
-    (self.hidden, self.conflict, self.insertion) = (hidden, conflict, insertion)
-    (self.upsert, self.changes, self.reinsertsRows) = (upsert, changes, reinsertsRows)
-    (self.checks, self.skipping, self.returning) = (checks, skipping, returning)
-    (self.watchesXmin, self.counting, self.updateTimes) = (watchesXmin, counting, updateTimes)
-    (self.nullReplacements, self.rules, self.isStepwise) = (nullReplacements, rules, isStepwise)
-    (self.hasReadingCondition, self.tracksRows, self.isHeir) = (hasReadingCondition, tracksRows, isHeir)
-    (self.companions, self.replay, self.replayMaySucceed) = (companions, replay, replayMaySucceed)
-    (self.isOneOfSeveral, self.isRepeatable) = (isOneOfSeveral, isRepeatable)
+    (self.hidden, self.conflict) = (hidden, conflict)
   }
 
   package var search: Search? { if case .search(let search) = source { search } else { conflict?.search } }

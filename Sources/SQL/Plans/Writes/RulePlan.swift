@@ -14,12 +14,8 @@ package struct RulePlan: Sendable {
     /// See `conditionValues`.
     package var values: RowwisePlan.LateValues?
 
-    package init(
-      ruleID: ObjectID, text: String, reads: [Int: Int], rows: Rows = Rows.inserted,
-      values: RowwisePlan.LateValues? = nil
-    ) {
+    package init(ruleID: ObjectID, text: String, reads: [Int: Int]) {
       (self.ruleID, self.text, self.reads) = (ruleID, text, reads)
-      (self.rows, self.values) = (rows, values)
     }
   }
 
@@ -50,16 +46,8 @@ package struct RulePlan: Sendable {
   package var keepsRows = false
   package var repeatsSearch = false
 
-  package init(
-    commands: [Command] = [], conditionReads: [ObjectID: [Int: Int]] = [:], volatileColumns: Set<Int> = [],
-    conditionValues: [ObjectID: RowwisePlan.LateValues] = [:], ownValues: RowwisePlan.LateValues? = nil,
-    hasLateSubquery: Bool = false, earlyEffects: Effects? = nil, generated: [ComputedValues.Generated] = [],
-    keepsRows: Bool = false, repeatsSearch: Bool = false
-  ) {
-    (self.commands, self.conditionReads, self.volatileColumns) = (commands, conditionReads, volatileColumns)
-    (self.conditionValues, self.ownValues, self.hasLateSubquery) = (conditionValues, ownValues, hasLateSubquery)
-    (self.earlyEffects, self.generated, self.keepsRows) = (earlyEffects, generated, keepsRows)
-    self.repeatsSearch = repeatsSearch
+  package init(volatileColumns: Set<Int> = [], generated: [ComputedValues.Generated] = []) {
+    (self.volatileColumns, self.generated) = (volatileColumns, generated)
   }
 }
 

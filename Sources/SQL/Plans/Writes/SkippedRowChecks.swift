@@ -9,7 +9,5 @@ package struct SkippedRowChecks: Sendable {
   /// The CHECK constraints of the table and its partitions, by their texts. $1, $2 … stand for the columns.
   package var conditions: [ExactText: PlanParameter] = [:]
 
-  package init(generated: [ComputedValues.Generated], conditions: [ExactText: PlanParameter] = [:]) {
-    (self.generated, self.conditions) = (generated, conditions)
-  }
+  package init(generated: [ComputedValues.Generated]) { self.generated = generated }
 }

@@ -43,12 +43,8 @@ package struct ChangingValues: Equatable {
   /// Set for an analysis that only looks for `FrozenReads`: no clause replaces the variables by their values.
   package var appliesEverywhere = false
 
-  package init(
-    variables: Set<String> = [], functions: Set<ObjectID> = [], needsSteps: Bool = false,
-    appliesEverywhere: Bool = false
-  ) {
-    (self.variables, self.functions, self.needsSteps) = (variables, functions, needsSteps)
-    self.appliesEverywhere = appliesEverywhere
+  package init(variables: Set<String> = [], appliesEverywhere: Bool = false) {
+    (self.variables, self.appliesEverywhere) = (variables, appliesEverywhere)
   }
 }
 

@@ -15,9 +15,7 @@ package struct ConditionAnalysis {
   /// False for pruning, which can also use comparisons by which SQLite searches no index, such as those of arrays.
   var needsIndex = true
 
-  package init(relation: Int, rangeTable: RangeTable, needsIndex: Bool = true) {
-    (self.relation, self.rangeTable, self.needsIndex) = (relation, rangeTable, needsIndex)
-  }
+  package init(relation: Int, rangeTable: RangeTable) { (self.relation, self.rangeTable) = (relation, rangeTable) }
 
   package func conditions(of conjuncts: [TypedExpression]) -> [KeyCondition] {
     conjuncts.enumerated().flatMap { place, conjunct -> [KeyCondition] in

@@ -57,11 +57,10 @@ package struct SearchGoal {
   var wantedOrder: [SortKey] = []
 
   package init(
-    order: [SortKey] = [], wantedRows: TypedExpression? = nil, ignoresOrder: Bool = false, takesSortKeys: Bool = false,
-    wantedOrder: [SortKey] = []
+    order: [SortKey] = [], wantedRows: TypedExpression? = nil, ignoresOrder: Bool = false, takesSortKeys: Bool = false
   ) {
     (self.order, self.wantedRows, self.ignoresOrder) = (order, wantedRows, ignoresOrder)
-    (self.takesSortKeys, self.wantedOrder) = (takesSortKeys, wantedOrder)
+    self.takesSortKeys = takesSortKeys
   }
 
   /// LIMIT + OFFSET, without an overflow.

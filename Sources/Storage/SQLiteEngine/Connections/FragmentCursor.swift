@@ -128,20 +128,30 @@ final class FragmentCursor: @unchecked Sendable {
   /// The statement for the present row of parameters.
   private func bound() throws(EngineFailure) -> SQLiteStatement {
     if let statement { return statement }
-    let (given, watch) = (try prepared(), fragment.inserts ? .hidden : connection.scanWatch)
-    if case .measured(let collector) = watch, meter == nil { try startMeter(collector) }
-    func bindRow(_ query: SQLiteStatement) throws(EngineFailure) { _ = try bind(query) }
-    var chosen = try connection.choosingPaths(of: given, bindRow)
-    if case .hidden = watch {
-    } else {
-      meter?.pause()
-      count(connection.counters(of: chosen, isWrite: fragment.isWrite, bindRow))
+    var chosen = try prepared()
+    let (notes, watch) = (chosen.notes, fragment.inserts ? .hidden : connection.scanWatch)
+    switch watch {
+    case .hidden where notes.chooser == nil: break
+    case .counted where notes.chooser == nil && notes.scanCounters != nil: count(notes.scanCounters ?? [])
+    default: chosen = try choosingPaths(of: chosen, watch)
     }
-    if let meter { chosen = meter.start(chosen, bindRow) }
     statement = chosen
     offset = try bind(chosen)
     connection.recorder?.startCounting()
     return chosen
+  }
+
+  /// Also finds the counters of the chosen statement, and starts to measure it.
+  @inline(never) private func choosingPaths(of given: SQLiteStatement, _ watch: ScanWatch) throws(EngineFailure)
+    -> SQLiteStatement
+  {
+    if case .measured(let collector) = watch, meter == nil { try startMeter(collector) }
+    func bindRow(_ query: SQLiteStatement) throws(EngineFailure) { _ = try bind(query) }
+    let chosen = try connection.choosingPaths(of: given, bindRow)
+    guard watch != .hidden else { return chosen }
+    meter?.pause()
+    count(connection.counters(of: chosen, isWrite: fragment.isWrite, bindRow))
+    return meter?.start(chosen, bindRow) ?? chosen
   }
 
   private func count(_ counters: [ScanCounters.Counter]) {
@@ -149,7 +159,7 @@ final class FragmentCursor: @unchecked Sendable {
     for counter in counters { counter.increment() }
   }
 
-  @inline(never) private func startMeter(_ collector: any WorkCollector) throws(EngineFailure) {
+  private func startMeter(_ collector: any WorkCollector) throws(EngineFailure) {
     guard !connection.isBrief else {
       throw EngineFailure(error: SQLError(.programLimitExceeded, "a measured fragment needs a worker"))
     }
