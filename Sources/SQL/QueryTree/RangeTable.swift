@@ -56,11 +56,11 @@ package struct RangeTable {
 
     package init(
       name: String, columns: [Column], source: Source, isLateral: Bool = false, isIsland: Bool = false,
-      isMaterialized: Bool = false, functionResult: SQLType? = nil
+      isMaterialized: Bool = false, indexes: TableIndexes = TableIndexes(), functionResult: SQLType? = nil
     ) {
       (self.name, self.columns, self.source) = (name, columns, source)
       (self.isLateral, self.isIsland, self.isMaterialized) = (isLateral, isIsland, isMaterialized)
-      self.functionResult = functionResult
+      (self.indexes, self.functionResult) = (indexes, functionResult)
     }
   }
   /// A function that returns rows with one column, and with their number for WITH ORDINALITY.
