@@ -413,26 +413,7 @@ struct InsertPlanner {
       rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .written(0)],
       firstParameter: rowWidth + (numbersRows ? 2 : 1))
     let names = (table.columns.map(\.name) + computed.indexColumns).map { SQLText(name: $0) }
-    var places: [SQLText] = table.columns.enumerated().map { index, column in
-      guard fittedAtTablet.indexes.contains(index), let function = analyzer.catalog.modifierCoercion(of: column.type)
-      else { return "\(parameter: index + 1)" }
-      return "\(trusted: function)(\(parameter: index + 1), \(column.type.modifier), 0)"
-    }
-    // COPY gives values as they are read: those of domains are checked here.
-    if case .rows = source {
-      for (index, column) in table.columns.enumerated() {
-        if analyzer.planner.verbatim?.skipsChecks(of: column, table) == true { continue }
-        let read = analyzer.writes.column(index, of: id)
-        let value =
-          try column.type.withoutDomain != column.type || column.type.hasConstraints
-          ? analyzer.typing.coerce(read, to: column.type, .assignment)
-          : analyzer.writes.copied(read, index, table, statement.mysql)
-        if value != read { places[index] = try generatedPlace(value, places, id, writer) }
-      }
-    }
-    for (index, value) in try analyzer.writes.generatedValues(table, of: id) {
-      places[index] = try generatedPlace(value, places, id, writer)
-    }
+    var places = try storedValues(from: source, id, writer)
     let storedAsGiven = places.indices.filter { places[$0] == SQLText(parameter: $0 + 1) }
     if let autoIncrement, autoIncrement.check != nil {
       places[autoIncrement.column] = checkedPlace(of: autoIncrement, places)
@@ -478,6 +459,33 @@ struct InsertPlanner {
     if plan.isPlain { describeKeys(of: &plan, storedAsGiven) }
     if plan.givesReferences, returning.isEmpty { plan.partsWithoutChecks = withoutReturning.parts }
     return (plan, columns)
+  }
+
+  /// The SQL for each column's value, over the parameters of one row.
+  private func storedValues(from source: InsertPlan.Source, _ id: Int, _ writer: SQLWriter) throws(SQLError)
+    -> [SQLText]
+  {
+    var places: [SQLText] = table.columns.enumerated().map { index, column in
+      guard fittedAtTablet.indexes.contains(index), let function = analyzer.catalog.modifierCoercion(of: column.type)
+      else { return "\(parameter: index + 1)" }
+      return "\(trusted: function)(\(parameter: index + 1), \(column.type.modifier), 0)"
+    }
+    // COPY gives values as they are read: those of domains are checked here.
+    if case .rows = source {
+      for (index, column) in table.columns.enumerated() {
+        if analyzer.planner.verbatim?.skipsChecks(of: column, table) == true { continue }
+        let read = analyzer.writes.column(index, of: id)
+        let value =
+          try column.type.withoutDomain != column.type || column.type.hasConstraints
+          ? analyzer.typing.coerce(read, to: column.type, .assignment)
+          : analyzer.writes.copied(read, index, table, statement.mysql)
+        if value != read { places[index] = try generatedPlace(value, places, id, writer) }
+      }
+    }
+    for (index, value) in try analyzer.writes.generatedValues(table, of: id) {
+      places[index] = try generatedPlace(value, places, id, writer)
+    }
+    return places
   }
 
   /// Notes which keys of a plain INSERT can be read from its parameters.

@@ -7,7 +7,11 @@ extension ExpressionAnalyzer {
   /// A call in an expression.
   func function(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if call.name.count == 2, call.name[0] == "mysql" { return try enclosedMySQL(call, scope) }
-    if call.name == Self.assignmentFunction, let value = try assigned(call, scope) { return value }
+    if call.name == StoredAssignment.function,
+      let value = try StoredAssignment(analyzer: analyzer).value(of: call, scope)
+    {
+      return value
+    }
     let mayReturnSet = call.name.count > 1 || routines(named: call.name).contains(where: \.returnsSet)
     if [.groupBy, .orderBy, .distinctOn].contains(analyzer.clause), let known = try repeatedSetCall(call, scope) {
       return known

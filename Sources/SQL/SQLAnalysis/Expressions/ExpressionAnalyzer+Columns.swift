@@ -58,7 +58,7 @@ extension ExpressionAnalyzer {
       }
       level = current.parent
     }
-    if let column = try indexValueColumn(name, scope, at: location) { return column }
+    if let column = try computed.indexValueColumn(name, scope, at: location) { return column }
     if mysql == nil, let item = item(name, schema: nil, scope) {
       analyzer.noteRow(item, at: location)
       return Scope.Column(name: name, expression: try wholeRow(item))

@@ -307,7 +307,7 @@ extension ExpressionAnalyzer {
       throw failure(
         .featureNotSupported, "set-returning functions are not allowed in \(analyzer.clause.name)", at: location)
     }
-    if let value = inlined(call), !analyzer.keepsCall(call, withBody: value) {
+    if let value = inlined(call), !analyzer.computed.keepsCall(call, withBody: value) {
       return domains.declaring(value, as: call.result)
     }
     analyzer.dependencies.runs(call.function, in: planner.image)

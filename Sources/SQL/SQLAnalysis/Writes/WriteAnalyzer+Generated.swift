@@ -99,10 +99,10 @@ extension Planner {
       throw analyzer.failure(
         .featureNotSupported, "cannot use subquery in column generation expression", at: location)
     }
-    guard analyzer.isDeclaredImmutable(typed) else {
+    guard analyzer.computed.isDeclaredImmutable(typed) else {
       throw analyzer.failure(.invalidObjectDefinition, "generation expression is not immutable", at: location)
     }
-    if typed.callsRoutine { try analyzer.checkIsComputable(over: definition, id, at: location) }
+    if typed.callsRoutine { try analyzer.computed.checkIsComputable(over: definition, id, at: location) }
     let others = columns.indices.filter { columns[$0].isGenerated && typed.reads([$0], of: id) }
     if let other = others.last, case .function(let call) = expression, call.name == ["mysql", "expression"] {
       try analyzer.requireLevel(FeatureLevel.mysqlTables, for: "a generated column that reads another", at: location)

@@ -55,9 +55,10 @@ extension Planner {
     }
     var value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
     try analyzer.refuseUseOfNames(in: value)
-    if value.contains(readsNames) {
+    let stored = StoredAssignment(analyzer: analyzer)
+    if value.contains(stored.readsNames) {
       conversion.expression = assignment(of: try ExpressionText.text(expression), to: type, readsNames: true)
-      value = refusingNames(in: value, analyzer)
+      value = stored.refusingNames(in: value)
     }
     guard !value.needsComputeNode, !value.isVolatile else {
       throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
@@ -93,7 +94,7 @@ extension Planner {
 
   /// SQL for an expression that is converted as in an assignment. Unlike a cast, that refuses texts that are too long.
   package func assignment(of expression: String, to type: SQLType, readsNames: Bool = false) -> String {
-    let name = ExpressionAnalyzer.assignmentFunction.joined(separator: ".")
+    let name = StoredAssignment.function.joined(separator: ".")
     return
       "\(name)(\(expression), \(type.oid), \(type.modifier), \(type.collation?.oid ?? 0)\(readsNames ? ", true" : ""))"
   }
@@ -158,7 +159,7 @@ extension Expression {
     guard type.modifier >= 0 || type.collation != nil else { return self }
     let numbers = [Int64(type.oid), Int64(type.modifier), Int64(type.collation?.oid ?? 0)]
     let arguments = [self] + numbers.map { Expression.constant(.integer($0), location: -1) }
-    return .function(FunctionCall(name: ExpressionAnalyzer.assignmentFunction, arguments: arguments))
+    return .function(FunctionCall(name: StoredAssignment.function, arguments: arguments))
   }
 
   /// `USING a::text` for a change to `text` is `a`.

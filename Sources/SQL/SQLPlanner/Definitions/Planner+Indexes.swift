@@ -33,7 +33,7 @@ extension Planner {
     guard !typed.hasSubquery else {
       throw analyzer.failure(.featureNotSupported, "cannot use subquery in \(place.words)", at: location)
     }
-    guard analyzer.isDeclaredImmutable(typed) else {
+    guard analyzer.computed.isDeclaredImmutable(typed) else {
       throw analyzer.failure(
         .invalidObjectDefinition, "functions in \(place.words) must be marked IMMUTABLE", at: location)
     }
@@ -44,7 +44,7 @@ extension Planner {
           "a function that cannot be inlined in this place", at: location,
           hint: "Shards can only run functions that consist of one immutable expression.")
       }
-      try analyzer.checkIsComputable(over: table, id, at: location)
+      try analyzer.computed.checkIsComputable(over: table, id, at: location)
     }
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: typed.callsRoutine ? .compute : .storage, tables: [id: .bare])
