@@ -273,7 +273,9 @@ struct CompleteOrder: RewriteRule {
     let (relations, preserved) = (query.ownRelations.filter { !hasOneRow($0) }, select.from.filterable)
     var inner = relations.filter(preserved.contains)
     if inner.count > 1, !select.isOrdered {
-      let loops = NestedLoops(query, demand: .allRows, rewriter, predicates: predicates)?.order ?? inner
+      let loops =
+        OrderJoins(shards: facts.shards(rangeTable, rewriter.image)).apply(to: query)?.ownRelations
+        ?? NestedLoops(query, demand: .allRows, rewriter, predicates: predicates)?.order ?? inner
       inner = (inner.filter { key?.expression.relations == [$0] } + loops.filter(inner.contains)).withoutRepeats
     }
     return inner + relations.filter { !preserved.contains($0) }
