@@ -227,7 +227,7 @@ ANALYZE author, shelf, book;
 EXPLAIN SELECT size FROM shelf s JOIN author a ON a.id = s.author WHERE town = 'town1';
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)  (cost=0.00..26.00 rows=400 width=4)
---> "  Remote SQL: SELECT r0.\"size\" AS c1 FROM \"t1\" AS r1 CROSS JOIN \"t2\" AS r0 WHERE typeof(r1.\"town\") <> '' AND ((r1.\"id\" = r0.\"author\") AND (r1.\"town\" = ?1))"
+--> "  Remote SQL: SELECT r0.\"size\" AS c1 FROM \"t1\" AS r1 CROSS JOIN \"t2\" AS r0 WHERE (r1.\"id\" = r0.\"author\") AND (r1.\"town\" = ?1)"
 --> "  ->  Nested Loop  (cost=0.00..26.00 rows=400 width=4)"
 --> "        ->  Seq Scan on author  (cost=0.00..2.40 rows=40 width=4)"
 --> "        ->  Index Scan using shelf_author_idx on shelf  (cost=0.00..0.50 rows=10 width=4)"
