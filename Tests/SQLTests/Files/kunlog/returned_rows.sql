@@ -85,10 +85,29 @@ DELETE FROM keyless USING (VALUES (1)) v (m) WHERE n = m RETURNING keyless.ctid;
 --> DELETE 1
 -- A shard may renumber the rows that a statement has inserted. Rows whose keys swap are inserted again.
 INSERT INTO keyless VALUES (7) RETURNING ctid;
+--> ERROR 0A000: RETURNING ctid is not supported for inserted or moved rows of a table without a primary key
 CREATE TABLE ranked (n int UNIQUE) WITH (shard = 1);
+--> CREATE TABLE
 INSERT INTO ranked VALUES (1), (2), (3), (9);
+--> INSERT 0 4
 INSERT INTO ranked VALUES (1) ON CONFLICT (n) DO UPDATE SET n = (SELECT 5 FROM few LIMIT 1) RETURNING ctid;
+--> ERROR 0A000: RETURNING ctid is not supported for inserted or moved rows of a table without a primary key
 UPDATE ranked SET n = 4 - n WHERE n < 9 RETURNING ctid, n;
+--> ERROR 0A000: RETURNING ctid is not supported for inserted or moved rows of a table without a primary key
 UPDATE ranked SET n = n + 1 WHERE n = 9 RETURNING ctid, n;
+--> [ctid type 27 | n int4]
+--> (0,4) | 10
+--> UPDATE 1
 UPDATE ranked SET n = n WHERE xmin::text <> '' RETURNING ctid, n;
+--> [ctid type 27 | n int4]
+--> (0,1) | 1
+--> (0,2) | 2
+--> (0,3) | 3
+--> (0,4) | 10
+--> UPDATE 4
 SELECT ctid, n FROM ranked;
+--> [ctid type 27 | n int4]
+--> (0,1) | 1
+--> (0,2) | 2
+--> (0,3) | 3
+--> (0,4) | 10

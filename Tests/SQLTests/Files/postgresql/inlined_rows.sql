@@ -308,7 +308,8 @@ SELECT * FROM weight, scaled(id), shifted(id), folded(id);
 --> 1 | 6 | 2 | 9 | 6 | 3
 --> 2 | 12 | 4 | 12 | 9 | 6
 --> 3 | 18 | 6 | 15 | 12 | 9
-SELECT id, (SELECT a + b + c FROM scaled(id)) AS scaled, (SELECT * FROM shifted(id)), (SELECT * FROM folded(id)) FROM weight;
+SELECT id, (SELECT a + b + c FROM scaled(id)) AS scaled, (SELECT * FROM shifted(id)) AS shifted, (SELECT * FROM folded(id)) AS folded
+  FROM weight;
 --> [id int4 | scaled int8 | shifted int8 | folded int8]
 --> 1 | 17 | 6 | 3
 --> 2 | 28 | 9 | 6
