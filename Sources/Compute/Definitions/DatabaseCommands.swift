@@ -40,7 +40,7 @@ struct DatabaseCommands {
         }
       case "locale", "lc_collate", "lc_ctype", "icu_locale": locales[option.name] = value
       case "locale_provider", "strategy", "tablespace": break
-      case "connection_limit", "allow_connections", "is_template": try refuseUnlessDefault(option, at: place)
+      case "connection_limit", "allow_connections", "is_template": warnUnlessDefault(option)
       default:
         throw SQLError(.syntaxError, "option \"\(option.name)\" not recognized", position: place)
       }
@@ -88,7 +88,8 @@ struct DatabaseCommands {
     }
   }
 
-  private func refuseUnlessDefault(_ option: DefinitionOption, at position: Int?) throws(SQLError) {
+  /// These options have no effect. An error would stop the dumps and scripts that have them.
+  private func warnUnlessDefault(_ option: DefinitionOption) {
     let (defaults, hint) =
       switch option.name {
       case "connection_limit": (["-1"], "Set the CONNECTION LIMIT of its roles instead.")
@@ -97,8 +98,7 @@ struct DatabaseCommands {
       }
     guard option.value != .none, !defaults.contains(option.text.lowercased()) else { return }
     let name = option.name == "connection_limit" ? "CONNECTION LIMIT" : option.name.uppercased()
-    throw SQLError(
-      .featureNotSupported, "\(name) \(option.text) is not supported for a database", hint: hint, position: position)
+    session.report(.warning(.warning, "\(name) \(option.text) has no effect on a database", hint: hint))
   }
 
   private func checkMayCreate(_ verb: String) throws(SQLError) {

@@ -38,7 +38,7 @@ extension Query {
     return query
   }
 
-  /// nil unless it is a constant or a parameter.
+  /// LIMIT plus OFFSET; nil unless the sum is a constant or a parameter.
   package var limitPlusOffset: TypedExpression? {
     guard let count = limit?.planParameter else { return nil }
     guard let offset else { return limit }

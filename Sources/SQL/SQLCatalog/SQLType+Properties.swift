@@ -14,7 +14,7 @@ extension SQLType {
     groupingFunction == nil && sqliteOrderCollation == sqliteCollation && sqliteCollation != "PG_JSONB"
   }
 
-  /// The type of columns that cannot have them.
+  /// For columns that cannot have values above `Int64.max`: the signed type in place of the unsigned one.
   package var withoutLargeValues: SQLType { self == .unsignedBigint ? .int8 : self }
 
   /// Whether it is `char(n)` or an array of that.
@@ -34,7 +34,7 @@ extension FunctionSignature {
     return text.hasPrefix("($1") && !text.contains("(pg_") && text.hasSuffix("$2)")
   }
 
-  /// That language, if it compares whole texts. An index may then have the order.
+  /// The language that `ordered` has given it, if it compares whole texts. An index may then have the order.
   package var language: TextCollation? {
     guard case .inline(let sql) = implementation, hasLanguage,
       let oid = sql.split(separator: "_" as Character).last.flatMap({ UInt16($0.prefix(while: \.isNumber)) }),

@@ -70,7 +70,7 @@ extension WriteAnalyzer {
 }
 
 extension RowDefaults {
-  /// The same for a row of COPY or of a query, which has the `given` columns.
+  /// A column's default for a row of COPY or of a query, which has the `given` columns.
   func slot(of index: Int, given: [Int]) throws(SQLError) -> InsertSlot {
     let value = try value(of: index) { place in
       given.firstIndex(of: place).map { .parameter($0 + 1, table.columns[place].type) }
