@@ -90,10 +90,11 @@ package struct ReferenceChecks: Sendable {
   package var former: [Int] = []
 
   package init(tableID: ObjectID) { self.tableID = tableID }
+
   /// The number of returned values.
   package var columnCount: Int { written.count + former.count }
 
-  /// The same values of a row that the compute node has; `written` is the deleted row for DELETE.
+  /// The returned values for a row that the compute node has; `written` is the deleted row for DELETE.
   ///
   /// - Parameter indexValues: the row's hidden columns by position. Only `distinct` needs them.
   package func values(of row: [StoredValue], old: [StoredValue], indexValues: [Int: StoredValue] = [:]) -> [StoredValue]

@@ -40,8 +40,10 @@ UNTIMED = {
     "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests", "RaftTests",
     "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SQLiteTests", "SegmentedLogTests",
     "SimulatorTests", "StreamFormatsTests", "TableLockingTests", "TransactionModelTests", "sessions-checker", "mutants"}
-# These have generous timeouts, like SQLTests, so they give way to the other targets.
-PATIENT = {"MySQLTablesTests", "SQLiteEngineTests"}
+# These have generous timeouts, so they give way to the other targets.
+PATIENT = {"MySQLTablesTests", "SQLTests", "SQLiteEngineTests"}
+# Half of the SQL files run in a process of their own, when the untimed tests have ended.
+PREPARED = r"^SQLTests\.FileTests/prepared"
 # The usual run has time for one check of each group. The share chooses it.
 ALTERNATING = [("check-lives", "check-lives-mysql", "check-audit"), ("check-sessions", "partitions")]
 # It also has time for only one of these, in one of its layouts. Splitting tables takes the time of the joins.
@@ -82,7 +84,8 @@ def test_targets() -> list[str]:
 def targets(tests: Path) -> Checks:
     """A process for each target: each has one event loop, which tests of another target must not keep waiting."""
     elsewhere = ["--skip", r"^SQLTests\.Recording", "--skip", shares.pattern(shares.long_tests())]
-    return {name: [*swift_tests(tests, rf"^{name}\."), *elsewhere] for name in test_targets()}
+    checks = {name: [*swift_tests(tests, rf"^{name}\."), *elsewhere, "--skip", PREPARED] for name in test_targets()}
+    return checks | {"SQLTests.prepared": swift_tests(tests, PREPARED)}
 
 
 def long_checks(share: shares.Share, tests: Path, program: str) -> Checks:
@@ -185,9 +188,10 @@ class Run:
         compiler = {"build-tests": ["tools/build", "--only-tests", *options]}
         needs_tests = bool(only(checks, {*test_targets(), "long"}))
         self.lanes([only(checks, EARLY), yielding(compiler if needs_tests else {}, 15)], suffix)
-        foreground = only(checks, set(checks).difference(EARLY, UNTIMED, PATIENT, ALONE, {"SQLTests", "ClusterTests"}))
-        background = yielding(only(checks, UNTIMED), 19) | yielding(only(checks, PATIENT), 10)
-        self.lanes([foreground, yielding(only(checks, {"SQLTests"}), 10), background], suffix)
+        foreground = only(checks, set(checks).difference(EARLY, UNTIMED, PATIENT, ALONE, {"ClusterTests"}))
+        patient, untimed = yielding(only(checks, PATIENT), 10), yielding(only(checks, UNTIMED), 19)
+        untimed |= {name: patient.pop(name) for name in patient.keys() & {"SQLTests.prepared"}}
+        self.lanes([foreground, patient, untimed], suffix)
         self.lane(only(checks, {"ClusterTests"}), suffix)
         self.lane(only(checks, ALONE), suffix)
 
