@@ -66,7 +66,7 @@ extension TableAlteration {
     guard index.options.condition == nil else {
       throw SQLError(.wrongObjectType, "\"\(name)\" is a partial index", detail: detail)
     }
-    if let place = index.parts.firstIndex(where: { $0.isDescending || $0.nullsFirst }) {
+    if let place = index.parts.firstIndex(where: { $0.isDescending || $0.nullsFirst || $0.collation != nil }) {
       throw SQLError(
         .wrongObjectType, "index \"\(name)\" column number \(place + 1) does not have default sorting behavior",
         detail: detail)

@@ -327,6 +327,8 @@ struct CompleteOrder: RewriteRule {
     var result = query
     result.orderBy = Array(keys.prefix { select.targets.contains($0.expression) })
     if result.orderBy.count < min(keys.count, grouped.groupBy.count), case let next = keys[result.orderBy.count] {
+      // A join could then not stop at its LIMIT.
+      guard query.limit == nil || query.ownRelations.count == 1 else { return nil }
       let least = TypedExpression.AggregateCall(
         signature: .extreme(next.isDescending ? "max" : "min", of: next.type), arguments: [next.expression],
         isStar: false, isDistinct: false, orderBy: [], type: next.type)

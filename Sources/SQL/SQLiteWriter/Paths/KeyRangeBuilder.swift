@@ -78,8 +78,9 @@ package struct KeyRangeBuilder {
       return []
     }
     func bound(_ comparison: KeyRanges.Comparison, _ place: Int = 0) -> [KeyRanges.Test] {
-      // Partition bounds are ordered by code point.
-      guard condition.language == nil else { return [] }
+      // Partition bounds are ordered by code point. Those of `char(n)` ignore trailing blanks, which count in a text.
+      guard condition.language == nil, type.oid != SQLType.bpchar.oid || condition.values[place].type.oid == type.oid
+      else { return [] }
       return (operands([condition.values[place]]) ?? []).map { .compare(comparison, $0) }
     }
     switch condition.kind {

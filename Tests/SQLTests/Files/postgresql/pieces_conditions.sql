@@ -185,3 +185,20 @@ EXECUTE by_email ('m2');
 EXECUTE by_email (NULL);
 --> [count int8]
 --> 6
+-- Trailing blanks count in a text that is compared with a padded key.
+CREATE TABLE listed_codes (k char(4)) PARTITION BY LIST (k);
+CREATE TABLE listed_codes_ab PARTITION OF listed_codes FOR VALUES IN ('ab');
+CREATE TABLE listed_codes_rest PARTITION OF listed_codes DEFAULT;
+CREATE TABLE ranged_codes (k char(4)) PARTITION BY RANGE (k);
+CREATE TABLE ranged_codes_low PARTITION OF ranged_codes FOR VALUES FROM (MINVALUE) TO ('ab');
+CREATE TABLE ranged_codes_high PARTITION OF ranged_codes FOR VALUES FROM ('ab') TO (MAXVALUE);
+INSERT INTO listed_codes VALUES ('aa'), ('ab'), ('ac');
+INSERT INTO ranged_codes VALUES ('aa'), ('ab'), ('ac');
+SELECT count(*) FROM listed_codes WHERE k < 'ab '::text;
+SELECT count(*) FROM ranged_codes WHERE k < 'ab '::text;
+SELECT count(*) FROM ranged_codes WHERE k < 'ab ';
+SELECT count(*) FROM ranged_codes WHERE k >= 'ab '::text;
+SELECT count(*) FROM ranged_codes WHERE k BETWEEN 'aa '::varchar AND 'ab '::varchar;
+SELECT count(*) FROM listed_codes WHERE k = 'ab '::text;
+SELECT count(*) FROM listed_codes WHERE k LIKE 'ab %';
+SELECT count(*) FROM ranged_codes WHERE k LIKE 'ab %';
