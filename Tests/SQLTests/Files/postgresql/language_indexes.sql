@@ -241,3 +241,10 @@ TRUNCATE tag;
 SELECT min(name) FROM tag;
 --> [min text]
 --> NULL
+-- A key cannot take over an index with a collation of its own.
+CREATE TABLE taken (name text);
+--> CREATE TABLE
+CREATE UNIQUE INDEX taken_name ON taken (name COLLATE "sv-x-icu");
+--> CREATE INDEX
+ALTER TABLE taken ADD UNIQUE USING INDEX taken_name;
+--> ERROR 42809: index "taken_name" column number 1 does not have default sorting behavior

@@ -187,18 +187,42 @@ EXECUTE by_email (NULL);
 --> 6
 -- Trailing blanks count in a text that is compared with a padded key.
 CREATE TABLE listed_codes (k char(4)) PARTITION BY LIST (k);
+--> CREATE TABLE
 CREATE TABLE listed_codes_ab PARTITION OF listed_codes FOR VALUES IN ('ab');
+--> CREATE TABLE
 CREATE TABLE listed_codes_rest PARTITION OF listed_codes DEFAULT;
+--> CREATE TABLE
 CREATE TABLE ranged_codes (k char(4)) PARTITION BY RANGE (k);
+--> CREATE TABLE
 CREATE TABLE ranged_codes_low PARTITION OF ranged_codes FOR VALUES FROM (MINVALUE) TO ('ab');
+--> CREATE TABLE
 CREATE TABLE ranged_codes_high PARTITION OF ranged_codes FOR VALUES FROM ('ab') TO (MAXVALUE);
+--> CREATE TABLE
 INSERT INTO listed_codes VALUES ('aa'), ('ab'), ('ac');
+--> INSERT 0 3
 INSERT INTO ranged_codes VALUES ('aa'), ('ab'), ('ac');
+--> INSERT 0 3
 SELECT count(*) FROM listed_codes WHERE k < 'ab '::text;
+--> [count int8]
+--> 2
 SELECT count(*) FROM ranged_codes WHERE k < 'ab '::text;
+--> [count int8]
+--> 2
 SELECT count(*) FROM ranged_codes WHERE k < 'ab ';
+--> [count int8]
+--> 1
 SELECT count(*) FROM ranged_codes WHERE k >= 'ab '::text;
+--> [count int8]
+--> 1
 SELECT count(*) FROM ranged_codes WHERE k BETWEEN 'aa '::varchar AND 'ab '::varchar;
+--> [count int8]
+--> 2
 SELECT count(*) FROM listed_codes WHERE k = 'ab '::text;
+--> [count int8]
+--> 0
 SELECT count(*) FROM listed_codes WHERE k LIKE 'ab %';
+--> [count int8]
+--> 1
 SELECT count(*) FROM ranged_codes WHERE k LIKE 'ab %';
+--> [count int8]
+--> 1

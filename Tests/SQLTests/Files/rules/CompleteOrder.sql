@@ -15,3 +15,13 @@ SELECT v.id, i.id FROM visit v JOIN item i ON i.parent = v.page ORDER BY v.id LI
 -->   compute node: SELECT r0.id, r1.id FROM i0 AS r0 JOIN i1 AS r1 ON (r1.parent = r0.page) ORDER BY 1, r1.kind, 2 LIMIT ?1 OFFSET ?1
 -->   input i0: SELECT r0.id, r0.page FROM visit AS r0
 -->   input i1: SELECT r1.id, r1.parent, r1.kind FROM item AS r1
+-- DISTINCT over a join is not sorted by the first row of each group, so that it can stop at its LIMIT.
+SELECT DISTINCT i.id FROM item i JOIN visit v ON v.id = i.id LIMIT 5;
+--> without:
+-->   compute node: SELECT DISTINCT r0.id FROM i0 AS r0 JOIN i1 AS r1 ON (r1.id = r0.id) LIMIT ?1
+-->   input i0: SELECT r0.id FROM item AS r0
+-->   input i1: SELECT r1.id FROM visit AS r1
+--> with:
+-->   compute node: SELECT DISTINCT r0.id FROM i0 AS r0 JOIN i1 AS r1 ON (r1.id = r0.id) ORDER BY 1 LIMIT ?1
+-->   input i0: SELECT r0.id FROM item AS r0
+-->   input i1: SELECT r1.id FROM visit AS r1
