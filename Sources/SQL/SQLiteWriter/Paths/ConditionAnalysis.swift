@@ -7,6 +7,8 @@ package struct ConditionAnalysis {
   static let maximumBranches = 16
   /// Nor is a longer list of values whose type is not the column's.
   private static let maximumConverted = 1000
+  /// Nor is a longer list of rows divided into its columns, because a search tries all their combinations.
+  private static let maximumRows = 64
   /// No time zone moves its clocks by more than this.
   private static let clockChangeMicroseconds = 25 * 3600 * 1_000_000
 
@@ -282,8 +284,18 @@ package struct ConditionAnalysis {
     return keys.enumerated().flatMap { place, key in
       let values = rows.map { $0[place] }
       let areKnown = values.allSatisfy { isConstant($0) && isComparable(key, $0) }
-      return own(key, .list, areKnown ? values : [], .subquery(subquery))
+      guard !Self.isSearchable(key, inRowWith: keys[0]) else {
+        return own(key, .list, areKnown ? values : [], .subquery(subquery))
+      }
+      guard areKnown, (1...Self.maximumRows).contains(values.count) else { return [] }
+      return own(key, .list, values, .inList(key, values, isNegated: false)).map { $0.implied() }
     }
+  }
+
+  /// SQLite tests each key of a row against an index by the affinity of the first one (`sqlite3IndexAffinityOk`).
+  private static func isSearchable(_ key: TypedExpression, inRowWith first: TypedExpression) -> Bool {
+    let (own, tested) = (key.type.sqliteColumnType, first.type.sqliteColumnType)
+    return tested == "BLOB" || own == tested || Set([own, tested]) == ["INTEGER", "REAL"]
   }
 }
 

@@ -83,3 +83,18 @@ SELECT reads_few('SELECT * FROM task ORDER BY rank, due LIMIT 5'), reads_few('EX
   reads_few('SELECT * FROM task WHERE (rank, due) > (1, 20) ORDER BY rank, due LIMIT 5');
 --> [reads_few bool | reads_few bool | reads_few bool]
 --> t | t | t
+-- A list of rows finds its keys, also if the first column has another type.
+CREATE TABLE member (id bigint PRIMARY KEY, name varchar(40), note text) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE INDEX ON member (name);
+--> CREATE INDEX
+INSERT INTO member SELECT g, 'n' || g, 'a' || g FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
+SELECT reads_few($$SELECT * FROM member WHERE (name, id) IN (VALUES ('n5', 5), ('n8', 8))$$) AS both_indexed,
+  reads_few($$SELECT * FROM member WHERE (note, id) IN (VALUES ('a5', 5), ('a8', 8))$$) AS second_indexed,
+  reads_few($$SELECT * FROM member WHERE (name, id) IN (SELECT 'n' || g, g FROM generate_series(1, 3) g)$$) AS computed;
+--> [both_indexed bool | second_indexed bool | computed bool]
+--> t | t | t
+SELECT id FROM member WHERE (note, id) IN (VALUES ('a5', 5), ('a5', 8), ('a9', NULL), (NULL, 7));
+--> [id int8]
+--> 5
