@@ -63,6 +63,14 @@ package final class ExpressionEvaluation {
     return values
   }
 
+  /// Empty after an error. The statement then reads all tablets, and reports errors and warnings itself.
+  package func sessionValues(of expressions: [LocalExpression], _ parameters: [StoredValue]) async -> SessionValues {
+    let mark = session.valueWarnings?.mark ?? 0
+    defer { session.valueWarnings?.forget(after: mark) }
+    let values = try? await evaluate(expressions.map { PlanParameter.expression($0).bound(parameters) })
+    return SessionValues(zip(expressions, values ?? [])) { first, _ in first }
+  }
+
   private static func constants(_ parameters: [PlanParameter]) -> [StoredValue]? {
     var values: [StoredValue] = []
     values.reserveCapacity(parameters.count)

@@ -209,6 +209,7 @@ extension QueryExecution {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     // Only the search of a write has no `locks`. Other queries have locked their reads by now.
     if plan.locks == nil, !plan.readLocks.isEmpty { try await lockReads(of: plan, parameters, scope) }
+    let plan = plan.sessionExpressions.isEmpty ? plan : await knowingSession(plan, parameters)
     // Rows of a mirror table are locked at its first copy.
     let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
     var copies = locksMirror ? .first : copyChoice

@@ -68,6 +68,7 @@ package struct QueryExecution {
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
   ) async throws(AttemptFailure) -> any BatchSource {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
+    let plan = plan.sessionExpressions.isEmpty ? plan : await knowingSession(plan, parameters)
     if plan.covered != nil, let source = try await openCovered(plan, parameters, scope) { return source }
     let route = plan.locks == nil && plan.rowLocks == nil ? formerRoutes : nil
     return try await open(plan.bind(parameters, reading: copies ?? copyChoice, route: route), plan, scope)
@@ -86,6 +87,10 @@ package struct QueryExecution {
       let query = LocalQuery(reading: self, inputs: inputs, scope: scope)
       return try await query.open(sql, values, lookups: lookups, columnCount: plan.columnCount)
     }
+  }
+
+  func knowingSession(_ plan: QueryPlan, _ parameters: [StoredValue]) async -> QueryPlan {
+    plan.knowing(await engine.expressions.sessionValues(of: plan.sessionExpressions, parameters))
   }
 
   func checkRowCounts(_ checks: [RowCountCheck], _ parameters: [StoredValue]) async throws(SQLError) {

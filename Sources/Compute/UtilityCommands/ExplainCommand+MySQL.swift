@@ -21,7 +21,8 @@ extension ExplainCommand {
     var rows: [TabularPlan.Row] = [
       ["id": "1", "select_type": "INSERT", "table": tree.writtenRelation?.name ?? "", "type": "ALL"]
     ]
-    if let plan = try await search(of: tree, analyzed) {
+    if let found = try await search(of: tree, analyzed) {
+      let plan = found.knowing(await session.expressions.sessionValues(of: found.sessionExpressions, parameters))
       let steps = try await steps(of: Self.samples(of: plan, parameters, withLookups: true), scope)
       rows = TabularPlan(relations: plan.relations, parameters: parameters, image: session.image).rows(steps)
     }

@@ -54,7 +54,11 @@ struct ExplainCommand {
     }
     var summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
     var paths: [(fragment: Fragment, lines: [TabletSteps.Line])] = []
-    if case .query(let plan) = analyzed.plan { paths = try await accessPaths(plan, parameters, scope) }
+    let expressions = (analyzed.parts.map(\.statement) + [analyzed]).flatMap(\.plan.sessionExpressions)
+    findings.sessionValues = await session.expressions.sessionValues(of: expressions, parameters)
+    if case .query(let plan) = analyzed.plan {
+      paths = try await accessPaths(plan.knowing(findings.sessionValues), parameters, scope)
+    }
     for (fragment, lines) in paths {
       let tablets = fragment.tablets.map { ($0.tabletID, $0.tableID) }
       findings.steps[fragment.sql] = TabletSteps(lines, tablets: tablets, session.image)

@@ -130,7 +130,10 @@ package final class WriteExecution {
     _ plan: ModifyPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ scope: StatementScope,
     mayCommit: Bool
   ) async throws(AttemptFailure) {
-    var reading = queries
+    var (plan, reading) = (plan, queries)
+    if !plan.sessionExpressions.isEmpty {
+      plan = plan.knowing(await expressions.sessionValues(of: plan.sessionExpressions, parameters))
+    }
     reading.locksGaps = session.transaction?.locksGaps == true
     let (all, probes, finder) = (plan.bind(parameters), plan.relation.probes(parameters), PieceFinder(reading, scope))
     if let likely = try await finder.likely(among: all, probes, locks: true) {

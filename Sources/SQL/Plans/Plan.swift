@@ -126,6 +126,8 @@ package struct LocalExpression: Sendable, Hashable {
   package var isStable: Bool
   /// Whether it must be evaluated before a later `nextval` of its statement.
   package var mayUseSequence = false
+  /// Set for one of the `SessionValues`.
+  package var needsSession = false
   package init(sql: String, parameters: [PlanParameter], isStable: Bool) {
     self.sql = sql
     self.parameters = parameters
@@ -227,6 +229,8 @@ package struct QueryPlan: Sendable {
   package var hidesWrites = false
   /// What may run in its place: see `covered(for:)`.
   package var covered: CoveredQuery?
+  /// Those of its `SessionValues`.
+  package var sessionExpressions: [LocalExpression] = []
   package var estimate = RowEstimate()
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,
@@ -480,6 +484,8 @@ package struct ModifyPlan: Sendable {
   package var counter: (sequence: ObjectID, value: PlanParameter)?
   /// For several rows of a table with several tablets: the query, if any, that finds them in the order in which they are locked.
   package var lockOrder: [QueryPlan] = []
+  /// Those of its `SessionValues`.
+  package var sessionExpressions: [LocalExpression] = []
 
   package init(
     event: Trigger.Kind, relation: RelationAccess, template: SQLTemplate, isKeyed: Bool, checks: ReferenceChecks? = nil

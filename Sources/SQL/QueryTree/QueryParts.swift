@@ -9,6 +9,7 @@ package struct QueryParts {
   package private(set) var usedColumns: [Int: Set<Int>] = [:]
   package private(set) var mustStayLocal = false
   package private(set) var isVolatile = false
+  package private(set) var mayChangeSession = false
   /// Whether FROM has a function that returns one row.
   package private(set) var hasSingleRows = false
   package private(set) var hasRowOrder = false
@@ -37,7 +38,10 @@ package struct QueryParts {
     }
     walker.onExpression = { expression in
       if expression.needsComputeNode || expression.holdsNames { parts.mustStayLocal = true }
-      if expression.isVolatile { parts.isVolatile = true }
+      if expression.isVolatile {
+        parts.isVolatile = true
+        if expression.mayChangeSession { parts.mayChangeSession = true }
+      }
       expression.visit(intoQueries: false) {
         if case .column(let relation, let index, _) = $0 { parts.usedColumns[relation, default: []].insert(index) }
       }

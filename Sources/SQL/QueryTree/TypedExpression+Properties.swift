@@ -25,6 +25,14 @@ extension TypedExpression {
     if case .call(let call) = self { call.isRoutine && call.signature.volatility == .volatile } else { false }
   }
 
+  /// Whether it may change a setting or a variable.
+  package var mayChangeSession: Bool {
+    contains { part in
+      guard case .call(let call) = part else { return false }
+      return part.isVolatileRoutine || ["set_config", "_assign"].contains(call.signature.name)
+    }
+  }
+
   package var hasWindow: Bool {
     contains(intoQueries: false) { if case .window = $0 { true } else { false } }
   }

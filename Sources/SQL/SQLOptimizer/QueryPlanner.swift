@@ -59,6 +59,7 @@ package final class QueryPlanner {
       distributed: isCertain ? [] : try withAndWithoutCopies(relations, isHashed: isHashed),
       columnCount: query.columns.count, rowCounts: rowCounts)
     plan.estimate = QueryEstimates(shards: shards(rangeTable)).estimate(query)
+    if !parts.mayChangeSession { plan.sessionExpressions = relations.flatMap(\.sessionExpressions) }
     if relations.count == 1, !relations[0].searches.isEmpty, let id = parts.tables.first {
       plan.covered = entries(id)?.covered(plan, columns: parts.usedColumns[id] ?? [], addsOrder: keepsScanOrder)
     }

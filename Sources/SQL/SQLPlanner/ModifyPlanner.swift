@@ -293,6 +293,11 @@ struct ModifyPlanner {
       counting == nil ? condition?.isVolatile != true : !computed.contains(where: \.isVolatile)
     let entries = filtered.flatMap { EntryPlanner($0, image, paths, analyzer.planner.session.rules) }
     plan.relation.searches = entries?.searches(isRepeatable: isRepeatable) ?? []
+    if case let wanted = plan.relation.sessionExpressions, !wanted.isEmpty,
+      !(computed + rows.returning.values).contains(where: \.mayChangeSession)
+    {
+      plan.sessionExpressions = wanted
+    }
     if action.event == .update, EntryLayout.columns(below: table, image).isDisjoint(with: assigned.keys) {
       plan.template.entryEffect = .unchanged
     }

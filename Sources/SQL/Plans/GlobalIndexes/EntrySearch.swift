@@ -12,7 +12,7 @@ package struct EntrySearch: Sendable {
 
   package let source: EntrySource
   /// For the table's columns, or for the parts of a `ComputedKey`.
-  package let ranges: KeyRanges
+  package var ranges: KeyRanges
   package let method: Method
   /// See `EntryProbe.isUnique`.
   package var isUnique: Bool
@@ -136,6 +136,8 @@ package final class CoveredQuery: Sendable {
   package let source: EntrySource
   /// Reads entries in place of rows. Without a `distributed` plan, it needs values that lead to one piece.
   package let plan: QueryPlan
+
+  init(_ plan: QueryPlan, by source: EntrySource) { (self.source, self.plan) = (source, plan) }
 
   package init(_ original: QueryPlan, by source: EntrySource, _ pruning: PartitionPruning, merges: Bool) {
     let name = source.global.index.name

@@ -21,6 +21,14 @@ package struct KeyRanges: Sendable {
       }
     }
 
+    var operands: [PlanParameter] {
+      switch self {
+      case .equal(let value), .element(let value, _), .compare(_, let value): [value]
+      case .among(let values): values
+      case .isNull: []
+      }
+    }
+
     var hasOneValue: Bool {
       switch self {
       case .equal, .isNull: true
@@ -100,6 +108,7 @@ package struct KeyRanges: Sendable {
   /// Each row meets all conditions of at least one alternative.
   package var alternatives: [[Condition]] = [[]]
   package var evaluate: Evaluate?
+  var sessionValues: SessionValues = [:]
 
   package init(alternatives: [[Condition]] = [[]], evaluate: Evaluate? = nil) {
     (self.alternatives, self.evaluate) = (alternatives, evaluate)
@@ -162,6 +171,7 @@ package struct KeyRanges: Sendable {
       let found = given.compactMap { value($0, parameters) }
       return found.count == given.count ? found : nil
     }
+    if row.needsSession { return sessionValues[row].map { [$0] } }
     // After an error all pieces are asked, and they report it if a row leads to it.
     return values(row.parameters, parameters).flatMap { try? evaluate?("SELECT " + row.sql, $0) }
   }

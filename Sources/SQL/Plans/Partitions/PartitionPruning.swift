@@ -6,7 +6,7 @@ package struct PartitionPruning: Sendable {
   private typealias Known = KeyRanges.Known
 
   package let tree: PartitionTree
-  package let ranges: KeyRanges
+  package var ranges: KeyRanges
 
   package init(tree: PartitionTree, ranges: KeyRanges) { (self.tree, self.ranges) = (tree, ranges) }
 

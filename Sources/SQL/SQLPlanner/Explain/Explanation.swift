@@ -49,6 +49,7 @@ package struct Explanation: Sendable {
     package var shardRuns: [ShardRuns] = []
     /// The local SQL of the plans with lookups that gave way to ordinary ones.
     package var abandonedLookups: Set<String> = []
+    package var sessionValues: SessionValues = [:]
 
     package init() {}
   }
@@ -177,7 +178,7 @@ private final class Builder {
       if case .rows(.query(let source, _), _) = plan.source { node.children = [query(source)] }
       if let search = plan.search { node.children.append(query(search.query)) }
       return node
-    case .write(.modify(let plan)): return modify(plan, statement.command)
+    case .write(.modify(let plan)): return modify(plan.knowing(findings.sessionValues), statement.command)
     }
   }
 
@@ -190,6 +191,7 @@ private final class Builder {
   // MARK: - Queries
 
   private func query(_ plan: QueryPlan) -> Explanation.Node {
+    let plan = plan.knowing(findings.sessionValues)
     let covered = plan.covered(for: parameters)
     var node = tier(covered?.plan ?? plan)
     if let covered { node.details.insert(("Global Index Only", covered.source.global.index.name), at: 0) }

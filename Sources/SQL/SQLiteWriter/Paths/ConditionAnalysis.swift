@@ -192,8 +192,12 @@ package struct ConditionAnalysis {
     let (local, margin) =
       key.type.oid == SQLType.date.oid
       ? ("pg_timestamptz_to_date($2)", 1) : ("pg_timestamptz_to_timestamp($2)", Self.clockChangeMicroseconds)
-    let lower = own(key, .lower(isStrict: false), [], .inline("($1 >= \(local) - \(margin))", [key, moment]))
-    let upper = own(key, .upper(isStrict: false), [], .inline("($1 <= \(local) + \(margin))", [key, moment]))
+    func bound(_ kind: KeyCondition.Kind, _ comparison: String, _ sql: String) -> [KeyCondition] {
+      let value = TypedExpression.inline("(\(sql))", [moment, moment], key.type, isStable: true)
+      return own(key, kind, [value], .inline("($1 \(comparison) \(sql))", [key, moment]))
+    }
+    let lower = bound(.lower(isStrict: false), ">=", "\(local) - \(margin)")
+    let upper = bound(.upper(isStrict: false), "<=", "\(local) + \(margin)")
     return ((name.hasPrefix("<") ? [] : lower) + (name.hasPrefix(">") ? [] : upper)).map { $0.implied() }
   }
 

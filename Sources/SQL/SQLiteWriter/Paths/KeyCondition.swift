@@ -68,10 +68,12 @@ package struct KeyCondition {
 
 extension TypedExpression {
   /// SQLite's SQL, with $1, $2 … for the arguments.
-  static func inline(_ sql: String, _ arguments: [TypedExpression], _ type: SQLType = .bool) -> TypedExpression {
+  static func inline(
+    _ sql: String, _ arguments: [TypedExpression], _ type: SQLType = .bool, isStable: Bool = false
+  ) -> TypedExpression {
     let signature = FunctionSignature(
       kind: .function, name: "inline", argumentTypes: arguments.map(\.type), resultType: type, isStrict: false,
-      implementation: .inline(sql))
+      volatility: isStable ? .stable : .immutable, implementation: .inline(sql))
     return .call(Call(signature: signature, arguments: arguments, type: type))
   }
 

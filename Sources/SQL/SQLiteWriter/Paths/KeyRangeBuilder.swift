@@ -10,7 +10,7 @@ package struct KeyRangeBuilder {
   private static let maximumAlternatives = 64
   /// So are longer lists, if a value must be computed.
   private static let maximumComputed = 512
-  /// Values are computed without a session, and no setting affects these types.
+  /// Values of these types need no session, because no setting affects them.
   private static let plainTypes = Set(
     [SQLType.text, .varchar, .citext, .asciiCitext, .bool, .int2, .int4, .int8, .numeric, .bytea, .uuid, .mysqlUUID]
       .map(\.oid))
@@ -111,7 +111,27 @@ package struct KeyRangeBuilder {
       if value.type == .bpchar, let padded = value.beforeBlanks?.planParameter { return .mysqlCall("rtrim", [padded]) }
       return value.planParameter ?? value.uuidsBeforeCast?.planParameter.map { .mysqlCall("_uuid", [$0]) }
     }
-    return given.count == values.count ? given : row(values).map { [$0] }
+    if given.count == values.count { return given }
+    if let row = row(values) { return [row] }
+    guard values.count <= Self.maximumAlternatives else { return nil }
+    let mixed = values.compactMap { $0.planParameter ?? sessionValue($0) }
+    return mixed.count == values.count ? mixed : nil
+  }
+
+  /// See `SessionValues`. A routine is left out, because it may read tables or send notices.
+  private func sessionValue(_ value: TypedExpression) -> PlanParameter? {
+    let isUnfit = value.contains { part in
+      switch part {
+      case .column, .aggregate, .window: true
+      case .call(let call): call.isRoutine
+      case .subquery(let subquery): !subquery.query.hasOnlyTargets
+      default: false
+      }
+    }
+    let writer = SQLWriter(rangeTable: analysis.rangeTable, place: .storage, tables: [:])
+    guard !isUnfit, !value.isVolatile, var local = try? writer.localExpression(value, isStable: true) else { return nil }
+    local.needsSession = true
+    return .expression(local)
   }
 
   private func row(_ values: [TypedExpression]) -> PlanParameter? {
@@ -157,5 +177,13 @@ extension KeyCondition {
     var equality = implied(if: [.isNull(value, isNegated: true)])
     equality.kind = .equal
     return equality
+  }
+}
+
+extension Query {
+  /// Whether it is like `(SELECT current_setting('app.tenant'))`, which policies often say.
+  fileprivate var hasOnlyTargets: Bool {
+    guard case .select(let select) = body else { return false }
+    return select.from.isEmpty && commonTables.isEmpty
   }
 }
