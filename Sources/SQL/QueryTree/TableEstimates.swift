@@ -34,8 +34,18 @@ package final class TableEstimates {
     isAnalyzed && column < columns.count ? statistics?.columns.first { $0.name == columns[column].name } : nil
   }
 
-  package func hasUniqueKey(within columns: Set<Int>) -> Bool {
-    indexes.contains { $0.isAlwaysUnique && $0.parts.allSatisfy { columns.contains($0.column - 1) } }
+  /// The columns, from 0, that are a part of any index.
+  package var indexedColumns: Set<Int> { Set(allIndexes.flatMap(\.parts).map { $0.column - 1 }) }
+
+  package func uniqueKey(within columns: Set<Int>) -> IndexDefinition? {
+    indexes.first { $0.isAlwaysUnique && $0.parts.allSatisfy { columns.contains($0.column - 1) } }
+  }
+
+  package func hasUniqueKey(within columns: Set<Int>) -> Bool { uniqueKey(within: columns) != nil }
+
+  /// Whether the values include all columns of a unique key.
+  package func hasUniqueKey(among values: some Sequence<TypedExpression>) -> Bool {
+    hasUniqueKey(within: Set(values.compactMap(column)))
   }
 
   /// Whether the values include all columns of a unique key that is never NULL.

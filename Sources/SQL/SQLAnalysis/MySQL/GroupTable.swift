@@ -79,9 +79,8 @@ struct GroupTable {
     while former != (constants.count, relations.count) {
       former = (constants.count, relations.count)
       for pair in equalities where pair.contains(where: isConstant) { constants.formUnion(pair.filter(\.isColumn)) }
-      relations = relations.filter { id in
-        let fixed = columns(of: id).enumerated().filter { constants.contains($1) }.map(\.offset)
-        return indexes(of: id)?.hasUniqueKey(within: Set(fixed)) != true
+      relations = relations.filter {
+        TableEstimates($0, analyzer.rangeTable, analyzer.planner.image)?.hasUniqueKey(among: constants) != true
       }
     }
   }
@@ -91,20 +90,6 @@ struct GroupTable {
     let isJoin = relations.count > 1
     // The first key of a join may determine the others, or stand for a column of another table.
     if isJoin, equalities.contains(where: { $0.contains(keys[0]) }) { return true }
-    guard let table = indexes(of: id) else { return false }
-    let (columns, wanted) = (columns(of: id), isJoin ? [keys[0]] : keys)
-    return table.indexes.contains { index in
-      let parts = (index.parts + (table.rowKey?.parts ?? [])).filter { $0.expression == nil }
-      let order = parts.map { columns[$0.column - 1] }.withoutRepeats.filter { !constants.contains($0) }
-      return !order.isEmpty && zip(order, wanted).allSatisfy { $0 == $1 }
-    }
-  }
-
-  private func indexes(of id: Int) -> TableEstimates? {
-    TableEstimates(id, analyzer.rangeTable, analyzer.planner.image)
-  }
-
-  private func columns(of id: Int) -> [TypedExpression] {
-    analyzer.rangeTable[id].columns.enumerated().map { .column(relation: id, index: $0, $1.type) }
+    return analyzer.indexFacts(of: id)?.givesOrder(of: isJoin ? [keys[0]] : keys, beside: constants) == true
   }
 }

@@ -32,21 +32,16 @@ struct SkippedRows: AnalyzerPart {
   func givesKeys(_ conjuncts: [TypedExpression], of relations: Set<Int>) -> Bool {
     let given = conjuncts.compactMap { $0.operands(of: "=") }
       .filter { $0.contains { $0.relations.isDisjoint(with: relations) } }.joined().map(\.unwrapped)
-    let found = relations.filter { id in
-      guard case .table(let table) = analyzer.rangeTable[id].source else { return false }
-      return planner.image.indexes(of: table.id).contains { index in
-        index.isAlwaysUnique
-          && index.keyColumns?.allSatisfy { given.contains(analyzer.writes.column($0 - 1, of: id)) } == true
-      }
-    }
+    let found = relations.filter { table($0)?.hasUniqueKey(among: given) == true }
     return found.isEmpty ? relations.isEmpty : givesKeys(conjuncts, of: relations.subtracting(found))
   }
 
   func mayBeIndexed(_ value: TypedExpression) -> Bool {
     guard case .column(let relation, let index, _) = value else { return false }
-    guard case .table(let table) = analyzer.rangeTable[relation].source else { return true }
-    return planner.image.indexes(of: table.id).contains { $0.parts.contains { $0.column == index + 1 } }
+    return table(relation)?.indexedColumns.contains(index) ?? true
   }
+
+  private func table(_ id: Int) -> TableEstimates? { TableEstimates(id, analyzer.rangeTable, planner.image) }
 
   /// MySQL can push conditions and the keys of joins into a subquery.
   func use(of id: Int, by select: Select) -> Use {

@@ -44,7 +44,7 @@ package struct VirtualColumns: AnalyzerPart {
   }
 
   package func isIndexed(_ column: Int, of table: TableDefinition) -> Bool {
-    planner.image.indexes(of: table.id).contains { $0.parts.contains { $0.column == column + 1 } }
+    TableEstimates(table, 0, planner.image).indexedColumns.contains(column)
   }
 
   private func generated(_ index: Int, of table: TableDefinition, _ relation: Int) -> TypedExpression? {

@@ -9,6 +9,7 @@ package final class ScanCondition {
   package let relation: Int
   package private(set) lazy var indexed: any IndexFacts = analyzer.planner.indexFacts.init(
     table, relation, analyzer.rangeTable, analyzer.planner)
+  package var estimates: TableEstimates { TableEstimates(table, relation, analyzer.planner.image) }
 
   package init(analyzer: Analyzer, table: TableDefinition, relation: Int) {
     (self.analyzer, self.table, self.relation) = (analyzer, table, relation)
@@ -41,11 +42,7 @@ package final class ScanCondition {
     case .call(let call):
       guard call.signature.name == "=", indexed.isSearchable(by: condition, analyzer.rangeTable) else { return false }
       // A function is called again for each further row that the index finds.
-      return later.usesVariable
-        || analyzer.planner.image.indexes(of: table.id).contains { index in
-          index.isUnique && index.parts.count == 1 && index.parts[0].expression == nil
-            && call.arguments.map(\.unwrapped).contains(analyzer.writes.column(index.parts[0].column - 1, of: relation))
-        }
+      return later.usesVariable || estimates.hasUniqueKey(among: call.arguments)
     default: return false
     }
   }

@@ -27,15 +27,10 @@ struct SortGroups: RewriteRule {
     return result
   }
 
-  /// SQLite groups by an index that has the keys in any order. And a subquery may run tablet by tablet (`PushSubqueries`).
+  /// A subquery may run tablet by tablet (`PushSubqueries`).
   private func mayReorder(_ keys: [TypedExpression], table id: Int, isSubquery: Bool) -> Bool {
     guard case .table(let definition) = rewriter.rangeTable[id].source else { return false }
-    if isSubquery, rewriter.image.isDivided(definition) { return true }
-    let table = TableEstimates(definition, id, rewriter.image)
-    let columns = keys.map(table.column)
-    return table.indexes.contains { index in
-      let parts = index.parts.filter { columns.contains($0.column - 1) }
-      return parts.contains(where: \.isDescending) || !columns.starts(with: parts.map { $0.column - 1 })
-    }
+    return isSubquery && rewriter.image.isDivided(definition)
+      || rewriter.pathPlanner.table(id, rewriter.rangeTable)?.mayReorder(groups: keys) == true
   }
 }

@@ -41,6 +41,7 @@ struct ReadLockPlanner {
   private static let maximumRowsOfWholeTable: Int64 = 10_000
 
   private var planner: Planner
+  private let paths: PathPlanner
   private let rangeTable: RangeTable
   private let origins: EntryOrigins
   /// The relation that an UPDATE or DELETE changes.
@@ -71,7 +72,7 @@ struct ReadLockPlanner {
 
   private init(_ analyzer: Analyzer, locked: Set<Int>, target: Int?) {
     (planner, rangeTable, origins) = (analyzer.planner, analyzer.rangeTable, analyzer.origins)
-    (self.locked, self.target) = (locked, target)
+    (self.locked, self.target, paths) = (locked, target, PathPlanner(analyzer.planner))
     planner.earlierRows = nil
   }
 
@@ -149,11 +150,11 @@ struct ReadLockPlanner {
   /// Whether the first row that an index leads to settles EXISTS. With other conditions, the rows that fail them need locks too.
   private func stopsAtFirstKey(_ query: Query) -> Bool {
     guard query.limit == nil, case .select(let select) = query.body, !select.isGrouped, query.ownRelations.count == 1,
-      let id = query.ownRelations.first, let table = table(id)
+      let id = query.ownRelations.first
     else { return false }
-    let used = select.condition.map { columns($0, of: id) } ?? []
-    return used.isEmpty
-      || planner.image.indexes(of: table.id).contains { Set($0.parts.prefix(used.count).map { $0.column - 1 }) == used }
+    let own = (select.condition?.conjuncts ?? []).filter { !columns($0, of: id).isEmpty }
+    guard let table = paths.paths(of: id, where: own, rangeTable) else { return false }
+    return own.isEmpty || table.paths(before: []).contains { $0.sources.count == own.count }
   }
 
   private func subqueries(of query: Query) -> [TypedSubquery] {
@@ -218,13 +219,13 @@ struct ReadLockPlanner {
   }
 
   private func lookup(_ id: Int, _ conditions: [TypedExpression], _ loops: Loops) -> Lookup {
-    let indexes = table(id).map { planner.image.indexes(of: $0.id) } ?? []
+    let table = TableEstimates(id, rangeTable, planner.image)
     let local = conditions.filter { relations($0) == [id] }
     let links = conditions.compactMap { link($0, to: id, loops) }
     let fixed = ConditionAnalysis(relation: id, rangeTable: rangeTable).fixedColumns(by: local)
       .union(links.flatMap { columns($0.own, of: id) })
-    let unique = indexes.first { $0.isAlwaysUnique && $0.keyColumns?.allSatisfy { fixed.contains($0 - 1) } == true }
-    let indexed = Set((unique.map { [$0] } ?? indexes).flatMap(\.parts).map { $0.column - 1 })
+    let unique = table?.uniqueKey(within: fixed)
+    let indexed = unique.map { Set($0.parts.map { $0.column - 1 }) } ?? table?.indexedColumns ?? []
     func isKey(_ value: TypedExpression) -> Bool { columns(value, of: id).isSubset(of: indexed) }
     var found = Lookup(keys: local.filter(isKey), filters: local.filter { !isKey($0) }, isUnique: unique != nil)
     // Only one source: a relation can stand only once in a query, and two sources may share a third.
@@ -258,7 +259,7 @@ struct ReadLockPlanner {
   /// The rows at which a query of one table stops, because of LIMIT, MIN or MAX; nil if it reads on.
   private func firstRows(of query: Query, _ select: Select) -> Query? {
     guard query.ownRelations.count == 1, let id = query.ownRelations.first, select.groupBy.isEmpty, !select.hasWindows,
-      select.distinct == .no, query.offset == nil, let table = table(id)
+      select.distinct == .no, query.offset == nil, let table = paths.table(id, rangeTable)
     else { return nil }
     let conditions = select.condition?.conjuncts ?? []
     var first = rows(of: id, conditions)
@@ -266,8 +267,7 @@ struct ReadLockPlanner {
     if select.isGrouped {
       let calls = Set(query.ownExpressions.flatMap(\.aggregates))
       guard calls.count == 1, let call = calls.first, ["min", "max"].contains(call.signature.name),
-        let value = call.arguments.first, case .column(id, let index, _) = value.unwrapped,
-        planner.image.indexes(of: table.id).contains(where: { $0.parts.contains { $0.column == index + 1 } })
+        let value = call.arguments.first, table.isIndexed(value)
       else { return nil }
       let isMaximum = call.signature.name == "max"
       first = rows(of: id, conditions + [.isNull(value, isNegated: true)])

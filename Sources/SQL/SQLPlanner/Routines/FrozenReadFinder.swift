@@ -163,11 +163,8 @@ struct FrozenReadFinder {
       }
     }
     func hasGivenKey(_ table: ScanCondition) -> Bool {
-      analyzer.planner.image.indexes(of: table.table.id).filter(\.isAlwaysUnique).contains { index in
-        index.parts.allSatisfy {
-          $0.expression == nil && isGiven(analyzer.writes.column($0.column - 1, of: table.relation))
-        }
-      }
+      let columns = table.table.columns.indices.map { analyzer.writes.column($0, of: table.relation) }
+      return table.estimates.hasUniqueKey(among: columns.filter(isGiven))
     }
     while let table = scan.tables.first(where: hasGivenKey) {
       if table.relation == target, !scan.nullable.contains(table.relation) { return true }

@@ -152,6 +152,24 @@ package final class IndexedTable: IndexFacts {
     return paths.paths(before: paths.partners, order: [key]).contains { $0.order != nil }
   }
 
+  package func givesOrder(of keys: [TypedExpression], beside constants: Set<TypedExpression>) -> Bool {
+    let (wanted, fixed) = (keys.map(estimates.column), Set(constants.compactMap(estimates.column)))
+    return indexes.contains { index in
+      let order = index.keys.compactMap { estimates.column($0.value) }.filter { !fixed.contains($0) }
+      return index.conjuncts.isEmpty && !order.isEmpty && zip(order, wanted).allSatisfy { $0 == $1 }
+    }
+  }
+
+  /// Whether SQLite may return the groups in another order, because it groups by an index that has the keys in any order.
+  package func mayReorder(groups keys: [TypedExpression]) -> Bool {
+    indexes.contains { index in
+      let places = index.keys.compactMap { key in
+        keys.firstIndex { key.value.tests(toEqual: $0) != nil }.map { key.isDescending ? -1 : $0 }
+      }
+      return !places.elementsEqual(places.indices)
+    }
+  }
+
   package static func tablets(
     of table: TableDefinition, _ id: Int, where conjuncts: [TypedExpression], _ rangeTable: RangeTable,
     _ planner: Planner
