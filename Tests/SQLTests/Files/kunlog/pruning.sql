@@ -96,3 +96,48 @@ SELECT condition, a.* FROM (VALUES
 --> [condition text | partitions text | total int8]
 --> pause IS NULL AND spans = '{[3,4)}' | 1 of 3 | 1
 --> spans = '{[1,2)}' | 1 of 3 | 1
+-- Values that need the session.
+CREATE TABLE timed (moment timestamptz, local timestamp) PARTITION BY RANGE (moment);
+CREATE TABLE timed_old PARTITION OF timed FOR VALUES FROM (MINVALUE) TO ('2020-01-01');
+CREATE TABLE timed_new PARTITION OF timed FOR VALUES FROM ('2020-01-01') TO (MAXVALUE) PARTITION BY RANGE (local);
+CREATE TABLE timed_near PARTITION OF timed_new FOR VALUES FROM (MINVALUE) TO ('2500-01-01');
+CREATE TABLE timed_far PARTITION OF timed_new FOR VALUES FROM ('2500-01-01') TO (MAXVALUE);
+INSERT INTO timed VALUES ('2010-01-01', '2010-01-01'), (now(), now()), (now(), '2600-01-01');
+SELECT condition, a.* FROM (VALUES
+  ($$moment > now() - interval '1 day'$$),
+  ($$moment < date_trunc('year', now()) - interval '200 years'$$),
+  ($$moment > clock_timestamp() - interval '1 day'$$),
+  ($$moment > now() - interval '1 day' AND local <= now()$$),
+  ($$local > now() + interval '1000 years'$$),
+  ($$local < 'infinity'::timestamptz$$)) v (condition), asked('timed', condition) a;
+SET app.tenant = '7';
+SET app.tenants = '7,7';
+SELECT condition, a.* FROM (VALUES
+  ($$id = current_setting('app.tenant')::int$$),
+  ($$id = (SELECT current_setting('app.tenant')::int)$$),
+  ($$id IN (7, current_setting('app.tenant')::int)$$),
+  ($$id = ANY (string_to_array(current_setting('app.tenants'), ',')::int[])$$),
+  ($$id = current_setting('app.missing', true)::int$$),
+  ($$id = current_setting('app.tenant')::int AND set_config('app.other', '', true) = ''$$)) v (condition), asked('hashed', condition) a;
+SELECT count(*) FROM hashed WHERE id = current_setting('app.missing')::int;
+-- A cached plan follows the setting.
+PREPARE bump AS UPDATE hashed SET n = n + 10 WHERE id = current_setting('app.tenant')::int RETURNING id, n;
+PREPARE hold AS SELECT id, n FROM hashed WHERE id = current_setting('app.tenant')::int FOR UPDATE;
+EXECUTE bump;
+EXECUTE hold;
+SET app.tenant = '1';
+EXECUTE bump;
+EXECUTE hold;
+CREATE FUNCTION requests(statement text) RETURNS text LANGUAGE plpgsql AS $$
+  DECLARE line text; found text;
+  BEGIN
+    FOR line IN EXECUTE 'EXPLAIN ANALYZE ' || statement LOOP
+      found := coalesce(found, substring(line FROM 'Shard Requests: (\d+)'));
+    END LOOP;
+    RETURN found;
+  END $$;
+SELECT statement, requests(statement) FROM (VALUES
+  ($$SELECT * FROM hashed WHERE n = 100$$),
+  ($$SELECT * FROM hashed WHERE id = current_setting('app.tenant')::int$$),
+  ($$SELECT * FROM hashed WHERE id = current_setting('app.tenant')::int FOR UPDATE$$),
+  ($$DELETE FROM hashed WHERE id = current_setting('app.tenant')::int$$)) v (statement);
