@@ -89,6 +89,7 @@ package struct QueryExecution {
     }
   }
 
+  /// See `SessionValues`.
   func knowingSession(_ plan: QueryPlan, _ parameters: [StoredValue]) async -> QueryPlan {
     plan.knowing(await engine.expressions.sessionValues(of: plan.sessionExpressions, parameters))
   }

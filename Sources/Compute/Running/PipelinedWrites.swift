@@ -115,7 +115,9 @@ package struct PipelinedWrites {
       guard case .values(let rows) = insert.source else { return [] }
       let values = try await runner.expressions.evaluate(rows[0].map { $0.bound(parameters) })
       return try await runner.writes.routed(insert, [values], parameters)
-    case .modify(let modify): return try await runner.writes.fragments(modify.bind(parameters))
+    case .modify(var modify):
+      if !modify.sessionExpressions.isEmpty { modify = await runner.writes.knowingSession(modify, parameters) }
+      return try await runner.writes.fragments(modify.bind(parameters))
     case .rowwise: return []
     }
   }

@@ -130,10 +130,8 @@ package final class WriteExecution {
     _ plan: ModifyPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ scope: StatementScope,
     mayCommit: Bool
   ) async throws(AttemptFailure) {
-    var (plan, reading) = (plan, queries)
-    if !plan.sessionExpressions.isEmpty {
-      plan = plan.knowing(await expressions.sessionValues(of: plan.sessionExpressions, parameters))
-    }
+    let plan = plan.sessionExpressions.isEmpty ? plan : await knowingSession(plan, parameters)
+    var reading = queries
     reading.locksGaps = session.transaction?.locksGaps == true
     let (all, probes, finder) = (plan.bind(parameters), plan.relation.probes(parameters), PieceFinder(reading, scope))
     if let likely = try await finder.likely(among: all, probes, locks: true) {
@@ -161,6 +159,11 @@ package final class WriteExecution {
       var discarded = WriteOutcome(returning: columnCount, checks: plan.checks, session)
       try await writer.shards(scope).send([fragment], &discarded)
     }
+  }
+
+  /// See `SessionValues`.
+  package func knowingSession(_ plan: ModifyPlan, _ parameters: [StoredValue]) async -> ModifyPlan {
+    plan.knowing(await expressions.sessionValues(of: plan.sessionExpressions, parameters))
   }
 
   /// The fragments of an UPDATE or DELETE, with the values of their parameters.

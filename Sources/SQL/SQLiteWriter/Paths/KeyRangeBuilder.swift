@@ -118,12 +118,11 @@ package struct KeyRangeBuilder {
     return mixed.count == values.count ? mixed : nil
   }
 
-  /// See `SessionValues`. A routine is left out, because it may read tables or send notices.
+  /// See `SessionValues`.
   private func sessionValue(_ value: TypedExpression) -> PlanParameter? {
     let isUnfit = value.contains { part in
       switch part {
       case .column, .aggregate, .window: true
-      case .call(let call): call.isRoutine
       case .subquery(let subquery): !subquery.query.hasOnlyTargets
       default: false
       }

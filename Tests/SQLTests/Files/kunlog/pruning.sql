@@ -112,8 +112,11 @@ SELECT condition, a.* FROM (VALUES
   ($$local < 'infinity'::timestamptz$$)) v (condition), asked('timed', condition) a;
 SET app.tenant = '7';
 SET app.tenants = '7,7';
+CREATE FUNCTION tenant() RETURNS int STABLE LANGUAGE plpgsql AS $$
+  BEGIN RETURN (SELECT max(id) FROM hashed WHERE id <= current_setting('app.tenant')::int); END $$;
 SELECT condition, a.* FROM (VALUES
   ($$id = current_setting('app.tenant')::int$$),
+  ($$id = tenant()$$),
   ($$id = (SELECT current_setting('app.tenant')::int)$$),
   ($$id IN (7, current_setting('app.tenant')::int)$$),
   ($$id = ANY (string_to_array(current_setting('app.tenants'), ',')::int[])$$),
