@@ -9,16 +9,51 @@ extension SQLWriter {
       let late = try LateTargets(select, query, rangeTable, isComputed: { replacements[$0] != nil }),
       late.early != select.targets
     else { return nil }
-    var inner = select
+    var all = query
+    (all.limit, all.offset) = (nil, nil)
+    let result = try computing(late, of: select, over: all)
+    // Rows skipped by OFFSET also advance the sequence, but are not checked.
+    let onlyChecks = select.targets.contains(where: \.hasCheck) && !select.targets.contains(where: \.hasVolatileResult)
+    guard query.offset != nil, !onlyChecks else { return result + (try limits(query)) }
+    return "SELECT \(outputList(query.columns)) FROM (\(result) LIMIT -1)" + (try limits(query))
+  }
+
+  /// The query with its costly columns computed only for the rows of the LIMIT; nil if it has none. SQLite computes them for each
+  /// row that is among the first so far. Those are all rows if it meets them in the opposite order, as for the newest ones.
+  mutating func selectWithCostlyTargets(_ select: Select, _ query: Query) throws(SQLError) -> SQLText? {
+    guard query.limit != nil, let key = query.orderBy.first, select.distinct == .no, !select.isGrouped,
+      place == .storage || select.hasWindows
+    else { return nil }
+    var costly = select.targets.filter { target in
+      !target.unwrapped.isColumn && !target.isWindow && !target.relations.isEmpty
+        && !query.orderBy.contains { $0.expression == target }
+    }
+    if !costly.isEmpty, !select.hasWindows, hasIndex(for: key, select) {
+      costly = costly.filter { $0.hasSubquery && !$0.freeRelations(rangeTable).isEmpty }
+    }
+    guard !costly.isEmpty, !query.isVolatile(rangeTable), QueryWalker.outerRelations(of: query, rangeTable).isEmpty,
+      let late = LateTargets(costly: costly, of: select, rangeTable, isComputed: { replacements[$0] != nil }),
+      !costly.allSatisfy(late.early.contains)
+    else { return nil }
+    return try computing(late, of: select, over: query.fenced)
+  }
+
+  private func hasIndex(for key: SortKey, _ select: Select) -> Bool {
+    guard let id = key.expression.relations.first, let table = paths?.table(id, rangeTable) else { return false }
+    return table.givesOrder(of: key, where: select.condition?.conjuncts ?? [], rangeTable)
+  }
+
+  /// A SELECT of the targets, from a subquery with the order and the limits of `rows`.
+  private mutating func computing(_ late: LateTargets, of select: Select, over rows: Query) throws(SQLError) -> SQLText {
+    var (inner, first) = (select, rows)
     inner.targets = late.early
     let source: SQLText = "o\(orderedSources)"
     orderedSources += 1
-    var first = query
-    (first.limit, first.offset) = (nil, nil)
-    first.commonTables = []
+    (first.body, first.commonTables) = (.select(inner), [])
     first.columns = inner.targets.map { Query.Column(name: "", type: $0.type) }
-    let text = try self.select(inner, first)
+    let text = try self.select(inner, first) + (rows.limit == nil ? " LIMIT -1" : "")
     let outer = replacements
+    defer { replacements = outer }
     let own = Set(select.from.flatMap(\.relations))
     replacements = replacements.filter { $0.key.relations.isDisjoint(with: own) }
     for (input, place) in late.inputs { replacements[input] = "\(source).c\(place + 1)" }
@@ -28,12 +63,7 @@ extension SQLWriter {
         if let place = late.places[index] { "\(source).c\(place + 1)" } else { try expression(target) }
       columns.append("\(value) AS c\(index + 1)")
     }
-    replacements = outer
-    let result: SQLText = "SELECT \(columns.joined(separator: ", ")) FROM (\(text) LIMIT -1) AS \(source)"
-    // Rows skipped by OFFSET also advance the sequence, but are not checked.
-    let onlyChecks = select.targets.contains(where: \.hasCheck) && !select.targets.contains(where: \.hasVolatileResult)
-    guard query.offset != nil, !onlyChecks else { return result + (try limits(query)) }
-    return "SELECT \(outputList(query.columns)) FROM (\(result) LIMIT -1)" + (try limits(query))
+    return "SELECT \(columns.joined(separator: ", ")) FROM (\(text)) AS \(source)"
   }
 
   /// Gives the query's `count(*)` a filter that is always true, to tell it from that of a late subquery with variables.
@@ -53,4 +83,8 @@ extension SQLWriter {
     }
     return result
   }
+}
+
+extension TypedExpression {
+  fileprivate var isWindow: Bool { if case .window = self { true } else { false } }
 }

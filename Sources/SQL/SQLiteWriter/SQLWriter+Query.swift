@@ -65,6 +65,7 @@ extension SQLWriter {
     if let select = testingJoinedRows(select) { return try self.select(select, query.with(select)) }
     notePadding(of: select)
     if let text = try selectWithLateTargets(select, query) { return text }
+    if let text = try selectWithCostlyTargets(select, query) { return text }
     if let text = try aggregationByOrder(select, query) { return text }
     if let order = select.aggregateOrder(query), !order.isEmpty { return try orderedAggregation(select, query, order) }
     if case .on(let keys) = select.distinct { return try distinctOn(keys, select, query) }

@@ -28,10 +28,26 @@ package struct LateTargets {
     default: return nil
     }
     guard select.targets.contains(where: { !keys.contains($0) && $0.needsSortedRows }) else { return nil }
+    try self.init(select, rangeTable, isComputed: isComputed, hasEarlySubqueries: \.admitsEarlySubqueries) { target in
+      !keys.contains(target) && (target.admitsEarlySubqueries && !target.volatileSites.isEmpty || target.needsSortedRows)
+    }
+  }
+
+  /// For targets that are late only because they cost much; nil if they cannot be.
+  package init?(
+    costly: [TypedExpression], of select: Select, _ rangeTable: RangeTable, isComputed: (TypedExpression) -> Bool
+  ) {
+    try? self.init(
+      select, rangeTable, isComputed: isComputed, hasEarlySubqueries: { _ in false }, isLate: costly.contains)
+  }
+
+  private init(
+    _ select: Select, _ rangeTable: RangeTable, isComputed: (TypedExpression) -> Bool,
+    hasEarlySubqueries: (TypedExpression) -> Bool, isLate: (TypedExpression) -> Bool
+  ) throws(SQLError) {
     let own = Set(select.from.flatMap(\.relations))
     for target in select.targets {
-      let isVolatile = target.admitsEarlySubqueries && !target.volatileSites.isEmpty
-      guard !keys.contains(target), isVolatile || target.needsSortedRows else {
+      guard isLate(target) else {
         places.append(add(target))
         continue
       }
@@ -42,7 +58,7 @@ package struct LateTargets {
         switch part {
         case .constant, .parameter: break
         case _ where isComputed(part) || select.groupBy.contains(part): addInput(part)
-        case .subquery(let subquery) where !target.admitsEarlySubqueries:
+        case .subquery(let subquery) where !hasEarlySubqueries(target):
           lateQueries.append(subquery.query)
           pending +=
             part.children + rangeTable.columns(in: [.subquery(.init(kind: .exists, query: subquery.query))], of: own)
