@@ -96,7 +96,9 @@ extension SQLWriter {
 
   /// A long list becomes one balanced tree.
   private mutating func list(conjuncts: [TypedExpression]) throws(SQLError) -> [SQLText] {
-    try list(conjuncts.count > 100 ? [.and(conjuncts)] : conjuncts)
+    // MySQL tests from left to right, which its warnings show.
+    let sorted = rangeTable.keepsScanOrder ? conjuncts : conjuncts.cheapestFirst
+    return try list(sorted.count > 100 ? [.and(sorted)] : sorted)
   }
 
   /// - Parameter varying: the query's conditions that are written here.
@@ -145,4 +147,20 @@ extension SQLWriter {
 
 extension [SQLText] {
   fileprivate var eachWithAnd: SQLText { reduce("") { $0 + $1 + " AND " } }
+}
+
+extension [TypedExpression] {
+  /// Conjuncts with those first that cost little and cannot fail. SQLite tests them in the order in which they are written.
+  var cheapestFirst: [TypedExpression] {
+    guard count > 1, !contains(where: \.isVolatile) else { return self }
+    func isCheap(_ condition: TypedExpression) -> Bool {
+      switch condition {
+      case .column: true
+      case .not(let value), .isNull(let value, _): value.isColumn
+      case .call(let call): call.signature.isNativeComparison && condition.isLeakproof
+      default: condition.isLeakproof
+      }
+    }
+    return filter(isCheap) + filter { !isCheap($0) }
+  }
 }

@@ -281,7 +281,9 @@ final class JoinPlanner {
       known.insert(path.relation)
       let ready = conjuncts.filter { $0.freeRelations(writer.rangeTable).isSubset(of: known) }
       conjuncts.removeAll(where: ready.contains)
-      loops.append(Search.Loop(path: path, filter: ready, rowCost: loops.isEmpty ? rowCost(path) : Self.searchCost))
+      // SQLite puts off subqueries in WHERE, but not in the expression that a probe makes of it.
+      let filter = ready.filter { !$0.hasSubquery }.cheapestFirst + ready.filter(\.hasSubquery)
+      loops.append(Search.Loop(path: path, filter: filter, rowCost: loops.isEmpty ? rowCost(path) : Self.searchCost))
     }
     guard stopsEarly(plan.paths[0]), var wanted = goal.wantedRows else {
       return .loops(loops, order: nil, wantedRows: nil)
