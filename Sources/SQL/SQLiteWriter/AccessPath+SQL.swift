@@ -6,7 +6,7 @@ extension AccessPath {
 
   /// The condition for the entries of the index that it reads.
   func range(_ writer: inout SQLWriter) throws(SQLError) -> SQLText {
-    let all = (conditions.map(\.sql) + indexConjuncts).withoutRepeats
+    let all = (tightestBounds + conditions.map(\.sql) + indexConjuncts).withoutRepeats
     return all.isEmpty ? "1" : try writer.list(all).joined(separator: " AND ")
   }
 

@@ -18,6 +18,8 @@ package struct UnindexedLookups {
   private let paths: PathPlanner
   /// Whether the statement runs on the compute node's copies, which find rows by the hash of any columns.
   private let isLocal: Bool
+  /// Those of the SELECT that is being visited.
+  private var conjuncts: [TypedExpression] = []
 
   package init(rangeTable: RangeTable, paths: PathPlanner, query: Query, isLocal: Bool) {
     self.rangeTable = rangeTable
@@ -62,7 +64,8 @@ package struct UnindexedLookups {
 
   /// Visits FROM in an order in which SQLite may join it, and records tables that no index serves.
   private mutating func collect(_ select: Select) {
-    let keys = Self.keys(select.conditions.flatMap(\.conjuncts))
+    conjuncts = select.conditions.flatMap(\.conjuncts)
+    let keys = Self.keys(conjuncts)
     let own = select.from.flatMap(\.relations)
     guard keys.contains(where: { !$0.others.isEmpty }) else { return }
     var earlier: [Int: Set<Int>] = [:]
@@ -126,8 +129,11 @@ package struct UnindexedLookups {
       }
     }
     if hasRowIDs, !isCorrelated, !columns.isEmpty { return true }
-    guard let table = table(relation), case let fixed = fixedColumns(relation, keys) else { return false }
-    return known.contains { !table.indexes(searchedBy: $0.expression, beside: fixed).isEmpty }
+    guard let table = table(relation) else { return false }
+    if known.contains(where: { table.isSearched(by: $0.expression) }) { return true }
+    let conditions = ConditionAnalysis(relation: relation, rangeTable: rangeTable).conditions(of: conjuncts)
+    let given = fixedColumns(relation, keys).union(conditions.filter { !$0.isImplied }.compactMap(\.listedColumn))
+    return known.contains { !table.indexes(searchedBy: $0.expression, beside: given).isEmpty }
   }
 
   /// Whether SQLite finds rows by this column, whether it merges the subqueries on its way or stores them.

@@ -1,5 +1,7 @@
 /// Reads the stored text of a `tsvector` in place. A search looks at many rows, and at few words of each.
 package struct StoredVector {
+  private static let maximumPositions = 256
+
   private let bytes: UnsafeRawBufferPointer
 
   package init(_ bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
@@ -31,17 +33,25 @@ package struct StoredVector {
     return term.isPrefix || place >= word.upperBound ? 0 : 1
   }
 
-  private func positions(_ range: Range<Int>) -> [TextVector.Position] {
-    var all: [TextVector.Position] = []
-    for byte in bytes[range.clamped(to: bytes.indices)] {
-      if byte == 0x3a || byte == 0x2c || all.isEmpty {
-        all.append(.init(0))
+  @inline(__always)
+  private func forEachPosition(_ range: Range<Int>, _ body: (_ place: Int, _ weight: UInt8) -> Void) {
+    var (place, weight) = (0, UInt8(0))
+    for byte in bytes[range.clamped(to: bytes.indices)].dropFirst() {
+      if byte == 0x2c {
+        body(place, weight)
+        (place, weight) = (0, 0)
       } else if byte <= 0x39 {
-        all[all.count - 1].place = (all[all.count - 1].place * 10 + Int(byte & 15)) & 0xffff
+        place = (place * 10 + Int(byte & 15)) & 0xffff
       } else {
-        all[all.count - 1].weight = (0x44 &- byte) & 3
+        weight = (0x44 &- byte) & 3
       }
     }
+    if !range.isEmpty { body(place, weight) }
+  }
+
+  private func positions(_ range: Range<Int>) -> [TextVector.Position] {
+    var all: [TextVector.Position] = []
+    forEachPosition(range) { all.append(.init($0, weight: $1)) }
     return all
   }
 
@@ -64,6 +74,48 @@ package struct StoredVector {
       return true
     }
     return counts
+  }
+
+  /// `||`: the other's positions follow this one's.
+  package func appending(_ other: StoredVector) -> String {
+    var (own, last) = ([(word: Range<Int>, positions: Range<Int>)](), 0)
+    own.reserveCapacity(bytes.count / 8)
+    forEachEntry { word, positions in
+      own.append((word, positions))
+      forEachPosition(positions) { place, _ in last = max(last, place) }
+      return true
+    }
+    var (text, next) = ([UInt8](), 0)
+    text.reserveCapacity(bytes.count + 2 * other.bytes.count)
+    func append(_ vector: StoredVector, _ word: Range<Int>, through end: Int) {
+      if !text.isEmpty { text.append(0x20) }
+      text += UnsafeRawBufferPointer(rebasing: vector.bytes[word.lowerBound - 1..<min(end, vector.bytes.count)])
+    }
+    func appendOwn() {
+      append(self, own[next].word, through: own[next].positions.upperBound)
+      next += 1
+    }
+    other.forEachEntry { word, positions in
+      // Escapes do not change the order of words.
+      while next < own.count, bytes[own[next].word].lexicographicallyPrecedes(other.bytes[word]) { appendOwn() }
+      var (count, previous) = (0, 0)
+      if next < own.count, bytes[own[next].word].elementsEqual(other.bytes[word]) {
+        forEachPosition(own[next].positions) { place, _ in (count, previous) = (count + 1, place) }
+        appendOwn()
+      } else {
+        append(other, word, through: positions.lowerBound)
+      }
+      other.forEachPosition(positions) { place, weight in
+        guard count < Self.maximumPositions, previous < TextVector.Position.largest else { return }
+        text.append(count == 0 ? 0x3a : 0x2c)
+        (count, previous) = (count + 1, min(place + last, TextVector.Position.largest))
+        text += String(previous).utf8
+        if weight > 0 { text.append(0x44 - weight) }
+      }
+      return true
+    }
+    while next < own.count { appendOwn() }
+    return String(decoding: text, as: UTF8.self)
   }
 
   /// `@@`.

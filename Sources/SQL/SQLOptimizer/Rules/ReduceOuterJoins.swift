@@ -2,6 +2,10 @@ import SQLTree
 
 /// `a LEFT JOIN b … WHERE b.x = 1` drops the rows that the join pads with NULL. As an inner join, `b` can narrow `a`.
 struct ReduceOuterJoins {
+  private static let strictOperators: Set = [
+    "=", "<>", "<", "<=", ">", ">=", "~~", "~~*", "~", "~*", "@@", "@>", "<@", "&&", "->", "->>",
+  ]
+
   let rewriter: Rewriter
 
   func apply(to query: Query) -> Query? {
@@ -28,17 +32,24 @@ struct ReduceOuterJoins {
 
   /// The relations for which the condition is not true if all their columns are NULL.
   private static func required(by condition: TypedExpression) -> Set<Int> {
-    func relation(_ value: TypedExpression) -> Set<Int> {
-      if case .column(let relation, _, _) = value.unwrapped { [relation] } else { [] }
-    }
     switch condition {
-    case .and(let items): return Set(items.flatMap(required))
-    case .or(let items): return items.map(required).reduce(nil) { $0?.intersection($1) ?? $1 } ?? []
-    case .call(let call)
-    where call.signature.isNativeComparison && ["=", "<>", "<", "<=", ">", ">="].contains(call.signature.name):
-      return Set(call.arguments.flatMap(relation))
-    case .inList(let value, _, _), .isNull(let value, isNegated: true), .not(let value): return relation(value)
-    default: return relation(condition)
+    case .and(let items): Set(items.flatMap(required))
+    case .or(let items): items.map(required).reduce(nil) { $0?.intersection($1) ?? $1 } ?? []
+    case .inList(let value, _, _), .isNull(let value, isNegated: true), .not(let value): nulling(value)
+    default: nulling(condition)
+    }
+  }
+
+  /// The relations for which the value is NULL if all their columns are.
+  private static func nulling(_ value: TypedExpression) -> Set<Int> {
+    switch value.unwrapped {
+    case .column(let relation, _, _): return [relation]
+    case .call(let call) where call.signature.kind == .infixOperator && !call.isRoutine:
+      let name = call.signature.name
+      let isStrict = strictOperators.contains(name) || name == "||" && !call.type.isArray
+      let isDeclaredStrict = call.signature.isStrict || call.signature.isNativeComparison
+      return isStrict && isDeclaredStrict ? Set(call.arguments.flatMap(nulling)) : []
+    default: return []
     }
   }
 }

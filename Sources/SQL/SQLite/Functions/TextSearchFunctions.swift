@@ -130,9 +130,7 @@ enum TextSearchFunctions {
       }
     },
     ScalarFunction("pg_ts_length", 1) { a, _ in .int(StoredVector(a.utf8(0)).counts.words) },
-    ScalarFunction("pg_ts_concat", 2) { a, _ throws(SQLError) in
-      .text(try TextVector(parsing: a.text(0)).appending(TextVector(parsing: a.text(1))).text)
-    },
+    ScalarFunction("pg_ts_concat", 2) { a, _ in .text(StoredVector(a.utf8(0)).appending(StoredVector(a.utf8(1)))) },
     ScalarFunction("pg_ts_to_array", 1) { a, _ throws(SQLError) in
       .text(ArrayText.text(try TextVector(parsing: a.text(0)).entries.map(\.text)))
     },

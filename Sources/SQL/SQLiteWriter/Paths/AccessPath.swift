@@ -66,7 +66,31 @@ package struct AccessPath {
   var isBlocking: Bool { rowKeys != nil || semiJoin != nil }
 
   /// What the query must also say, so that SQLite can take the path.
-  var implied: [TypedExpression] { (conditions.filter(\.isImplied).map(\.sql) + indexConjuncts).withoutRepeats }
+  var implied: [TypedExpression] {
+    (tightestBounds + conditions.filter(\.isImplied).map(\.sql) + indexConjuncts).withoutRepeats
+  }
+
+  /// One bound for each side that has several. SQLite searches by the first bound that it finds, and only filters by the others.
+  var tightestBounds: [TypedExpression] {
+    let bounds = conditions.filter { !$0.kind.isPoint && !$0.values.isEmpty }
+    guard bounds.count > 1, case let key = bounds[0].key, key.type.sqliteKeyFunction == nil,
+      bounds.allSatisfy({ $0.language == nil && !$0.spansKeys && $0.needs.isEmpty && !$0.sql.hasSubquery })
+    else { return [] }
+    var (lower, upper) = ([(value: TypedExpression, isStrict: Bool)](), [(value: TypedExpression, isStrict: Bool)]())
+    for bound in bounds {
+      switch bound.kind {
+      case .lower(let isStrict): lower.append((bound.values[0], isStrict))
+      case .upper(let isStrict): upper.append((bound.values[0], isStrict))
+      default: (lower, upper) = (lower + [(bound.values[0], false)], upper + [(bound.values[1], true)])
+      }
+    }
+    let collation = bounds[0].collation ?? "BINARY"
+    return [(lower, ">", "max"), (upper, "<", "min")].filter { $0.0.count > 1 }.map { side, sign, function in
+      let marks = side.indices.map { "$\($0 + 2) COLLATE \(collation)" }.joined(separator: ", ")
+      let comparison = side.allSatisfy { $0.isStrict } ? sign : sign + "="
+      return .inline("($1 \(comparison) \(function)(\(marks)))", [key] + side.map { $0.value })
+    }
+  }
 
   /// Whether it is never worse than another path of its table.
   func dominates(_ other: AccessPath) -> Bool {

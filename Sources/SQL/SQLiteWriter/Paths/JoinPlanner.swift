@@ -9,6 +9,8 @@ final class JoinPlanner {
   private static let searchCost = 6.0
   /// A scan may beat an index whose range has this share of the rows.
   private static let wideShare = 0.05
+  /// A smaller table is read quickly in any way.
+  private static let largeRows = 10_000.0
   /// A join that is expected to cost less is not worth probes.
   private static let cheapCost = 2000.0
   /// Probes that cost as much as their plans stop here, or at a quarter of a scan if that is more.
@@ -65,7 +67,7 @@ final class JoinPlanner {
   private func isMembership(_ path: AccessPath) -> Bool { path.semiJoin?.asExistence != nil }
 
   func search() -> Search? {
-    guard !starts.isEmpty || isForced else { return nil }
+    guard !starts.isEmpty || isForced else { return sortsFewRows ? scan() : nil }
     let plans = starts.compactMap(plan).map { ($0, expectedCost($0)) }.sorted { $0.1 < $1.1 }.map(\.0)
     guard !isForced else {
       let all = plans + scans
@@ -86,6 +88,17 @@ final class JoinPlanner {
       search.tieBreakers = search.plans.lazy.compactMap { $0.paths.first?.order }.first?.rest ?? []
     }
     return search
+  }
+
+  /// Whether a scan and a sort beat an index that only gives the order. SQLite would follow that index, and look up every row.
+  private var sortsFewRows: Bool {
+    // The reader of a subquery may stop early.
+    guard tables.count == 1, case let table = tables[0], goal.takesSortKeys, goal.wantedRows == nil,
+      !goal.order.isEmpty, !writer.isInSource, !writer.isRepeated, table.table.estimates.rows >= Self.largeRows,
+      !table.hasUnknownComparison, table.keptShare(of: AccessPath(table.table)) <= 0.5
+    else { return false }
+    let ordered = table.paths(before: own, order: goal.order)
+    return !ordered.isEmpty && ordered.allSatisfy { $0.rowCost > 1 }
   }
 
   /// The plans that compete on the shard.
@@ -156,9 +169,12 @@ final class JoinPlanner {
   private func isWide(_ path: AccessPath) -> Bool {
     // A scan may find the first rows before a union has collected all.
     if case .union? = path.rowKeys { return goal.wantedRows != nil && goal.order.isEmpty }
+    // No estimate knows how many rows lie between two bounds.
+    let rows = path.table.estimates.rows
+    let mayBeWide = tables.count == 1 && rows >= Self.largeRows && path.conditions.first?.kind.isPoint == false
     return path.semiJoin != nil
       || path.rowKeys == nil && !path.table.isIndexForced && (path.rowCost > 1 || tables.count > 1)
-        && path.rows >= Self.wideShare * path.table.estimates.rows
+        && (mayBeWide || path.rows >= Self.wideShare * rows)
   }
 
   private var probeLimit: Double {

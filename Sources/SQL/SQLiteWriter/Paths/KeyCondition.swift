@@ -36,6 +36,8 @@ package struct KeyCondition {
   /// The place of its condition among those of the query.
   package var source = 0
   var semiJoin: SemiJoin?
+  /// Whether `sql` bounds the next keys too: see `RowBound`.
+  var spansKeys = false
 
   /// Whether a path may be unable to use it, or be better off without it.
   var isOptional: Bool { !tests.isEmpty || semiJoin != nil }

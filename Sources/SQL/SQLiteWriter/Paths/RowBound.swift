@@ -40,6 +40,7 @@ struct RowBound {
     var first = bounds[0].implied(if: tests)
     first.kind = isLower ? .lower(isStrict: false) : .upper(isStrict: false)
     first.sql = .inline(sql, used.map(\.key) + used.flatMap(\.values))
+    first.spansKeys = true
     (condition, self.branches) = (first, written)
   }
 

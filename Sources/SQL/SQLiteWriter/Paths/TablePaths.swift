@@ -99,6 +99,10 @@ package struct TablePaths {
           all.append(path(index, used + next, keyCount: keyCount + min(1, next.count), tests, order))
           next = Self.tightest(usable)
         }
+        // Any of several subqueries may have the fewest values.
+        for other in optional where next.first?.semiJoin != nil && other.semiJoin != nil && other.source != next[0].source {
+          all.append(path(index, used + [other], keyCount: keyCount + 1, tests, order))
+        }
         guard !next.isEmpty else { break }
         (used, keyCount) = (used + next, keyCount + 1)
         guard next[0].kind.isPoint, keyCount != index.uniqueCount else { break }
