@@ -5,9 +5,12 @@ import Synchronization
 
 /// The lookups of one query. The loop fills them, and SQLite reads them on the statement's thread.
 package final class SharedLookups: Sendable {
+  /// For all who merge fetched rows.
+  package static let languages: LanguageOrder = { SQLiteDatabase.compare($0, $1, in: $2) }
+
   private let rounds: Mutex<LookupRounds>
 
-  package init(_ lookups: BoundLookups) { rounds = Mutex(LookupRounds(lookups)) }
+  package init(_ lookups: BoundLookups) { rounds = Mutex(LookupRounds(lookups, languages: Self.languages)) }
 
   package func use<Result: Sendable, Failure>(_ body: (inout LookupRounds) throws(Failure) -> Result) throws(Failure)
     -> Result

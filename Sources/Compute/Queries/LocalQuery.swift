@@ -51,7 +51,9 @@ struct LocalQuery {
   }
 
   private var schedule: FetchSchedule {
-    FetchSchedule(inputs, takesChances: !reading.locksGaps, leastBatches: session.services.batches.joinBatches)
+    FetchSchedule(
+      inputs, languages: SharedLookups.languages, takesChances: !reading.locksGaps,
+      leastBatches: session.services.batches.joinBatches)
   }
 
   /// nil if the lookups are abandoned.

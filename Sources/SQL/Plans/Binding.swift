@@ -111,13 +111,21 @@ extension LocalInput {
 extension [MergeKey] {
   /// Whether the left row sorts before the right one; used to merge the fragments' sorted rows.
   package func isOrderedBefore(_ left: [StoredValue], _ right: [StoredValue]) -> Bool {
+    isOrderedBefore(left, right) { _, _, _ in preconditionFailure("a merge key has a language") }
+  }
+
+  /// The same for keys that may have a language.
+  func isOrderedBefore(_ left: [StoredValue], _ right: [StoredValue], by languages: LanguageOrder) -> Bool {
     for key in self {
       let (a, b) = (left[key.column], right[key.column])
       if a.isNull || b.isNull {
         if a.isNull && b.isNull { continue }
         return a.isNull == key.nullsFirst
       }
-      let comparison = KeyOrder.compare(a, b, by: key.comparison)
+      let comparison =
+        if let language = key.language, case .text(let a) = a, case .text(let b) = b {
+          languages(a, b, language)
+        } else { KeyOrder.compare(a, b, by: key.comparison) }
       if comparison != 0 { return (comparison < 0) != key.isDescending }
     }
     return false

@@ -318,6 +318,8 @@ package struct MergeKey: Sendable, Hashable {
   package var isDescending: Bool
   package var nullsFirst: Bool
   package var comparison: KeyOrder.Comparison
+  /// If set, it orders the texts.
+  package var language: TextCollation?
   package init(column: Int, isDescending: Bool, nullsFirst: Bool, comparison: KeyOrder.Comparison) {
     self.column = column
     self.isDescending = isDescending
@@ -325,6 +327,9 @@ package struct MergeKey: Sendable, Hashable {
     self.comparison = comparison
   }
 }
+
+/// Compares two texts in the order of a language. That needs ICU, which plans do not link.
+package typealias LanguageOrder = @Sendable (String, String, TextCollation) -> Int
 
 /// A query with parameter values: the fragments to send and how to process their rows.
 package enum BoundQuery: Sendable {

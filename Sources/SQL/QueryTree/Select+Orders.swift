@@ -5,9 +5,21 @@ extension SortKey {
   /// SQLite's own order.
   package init(ascending value: TypedExpression) { self.init(expression: value, isDescending: false, nullsFirst: true) }
 
-  /// Whether it is a column of one of these relations, by which the rows of tablets can be merged.
-  package func isMergedColumn(of relations: some Sequence<Int>) -> Bool {
-    if case .column(let id, _, _) = expression { relations.contains(id) && type.isMergedAsStored } else { false }
+  /// The language that orders its stored texts as a whole.
+  package var mergedLanguage: TextCollation? {
+    type.collation.flatMap { type.sqliteOrderCollation == $0.sqliteLanguageName ? $0 : nil }
+  }
+
+  /// Whether the rows of tablets can be merged by it.
+  ///
+  /// - Parameter sorted: the keys that may follow a language. SQLite forms groups and partitions in the order of the bytes.
+  package func isMerged(under sorted: [SortKey]) -> Bool {
+    type.isMergedAsStored || mergedLanguage != nil && sorted.contains(self)
+  }
+
+  /// The same, and whether it is a column of one of these relations.
+  package func isMergedColumn(of relations: some Sequence<Int>, under sorted: [SortKey] = []) -> Bool {
+    if case .column(let id, _, _) = expression { relations.contains(id) && isMerged(under: sorted) } else { false }
   }
 }
 

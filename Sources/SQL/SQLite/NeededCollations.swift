@@ -1,6 +1,7 @@
 import CICU
 import CSQLite
 import SQLTypes
+import Synchronization
 
 /// Collations that are made when a statement names them, because there are too many: those of languages and of records.
 enum NeededCollations {
@@ -43,9 +44,7 @@ enum NeededCollations {
     else { return nil }
     let orders = words.dropLast().map { oid -> (@Sendable (String, String) -> Int)? in
       guard let collator = Collator(oid: oid) else { return nil }
-      return { left, right in
-        Array(left.utf8).withUnsafeBytes { left in Array(right.utf8).withUnsafeBytes { collator.compare(left, $0) } }
-      }
+      return { collator.compare(texts: $0, $1) }
     }
     return Collation(name) {
       ValueOrder.compare(
@@ -68,6 +67,17 @@ enum NeededCollations {
 extension SQLiteDatabase {
   /// Changes whenever the order of a language may have changed. It is never 0.
   package static let languageVersion = Int64(kunlog_icu_version())
+
+  private static let collators = Mutex<[TextCollation: Collator]>([:])
+
+  /// Compares two texts as SQLite does in a collation that has a `locale`.
+  package static func compare(_ left: String, _ right: String, in language: TextCollation) -> Int {
+    let collator = collators.withLock { known -> Collator? in
+      if known[language] == nil { known[language] = Collator(oid: String(language.oid)[...]) }
+      return known[language]
+    }
+    return collator?.compare(texts: left, right) ?? KeyOrder.compare(.text(left), .text(right), by: .stored)
+  }
 }
 
 /// Unchecked: comparing does not change ICU's collator.
@@ -82,6 +92,10 @@ private final class Collator: @unchecked Sendable {
   }
 
   deinit { kunlog_collator_close(pointer) }
+
+  func compare(texts left: String, _ right: String) -> Int {
+    Array(left.utf8).withUnsafeBytes { left in Array(right.utf8).withUnsafeBytes { compare(left, $0) } }
+  }
 
   /// Texts that the language does not tell apart are ordered by their bytes, as in PostgreSQL.
   func compare(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {

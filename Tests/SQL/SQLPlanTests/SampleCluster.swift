@@ -103,7 +103,7 @@ final class SampleCluster {
         of: relation, columns: columns)
       try tables[index].append(loaded[index]!.flatMap(RowCodec.encode), rowCount: loaded[index]!.count)
     }
-    var schedule = FetchSchedule(inputs)
+    var schedule = FetchSchedule(inputs, languages: { SQLiteDatabase.compare($0, $1, in: $2) })
     while true {
       while let fetches = schedule.beginRound() {
         var ready: [FetchSchedule.Rows?] = []

@@ -59,6 +59,7 @@ package struct FetchSchedule {
   }
 
   private let inputs: [BoundInput]
+  private let languages: LanguageOrder
   private let takesChances: Bool
   private let leastBatches: Int
   private var states: [State]
@@ -77,8 +78,11 @@ package struct FetchSchedule {
 
   /// - Parameter takesChances: whether it may ask for rows that it then drops. Not if asking locks them.
   /// - Parameter leastBatches: more than 1 divides even few keys.
-  package init(_ inputs: [BoundInput], takesChances: Bool = true, leastBatches: Int = 1) {
-    (self.inputs, self.takesChances, self.leastBatches) = (inputs, takesChances, leastBatches)
+  package init(
+    _ inputs: [BoundInput], languages: @escaping LanguageOrder, takesChances: Bool = true, leastBatches: Int = 1
+  ) {
+    (self.inputs, self.languages) = (inputs, languages)
+    (self.takesChances, self.leastBatches) = (takesChances, leastBatches)
     states = inputs.map { State(isFetched: $0.fragments == nil) }
     guard takesChances, let prefix = inputs.lazy.compactMap(\.narrowing.prefix).first,
       case .constant(.integer(let limit)) = prefix.limit,
@@ -468,8 +472,8 @@ package struct FetchSchedule {
       throw Self.damaged
     }
     let order = inputs[input].narrowing.prefix?.order ?? []
-    return Rows(
-      input: input, count: count, values: rows.sorted(by: order.isOrderedBefore).prefix(count).flatMap(RowCodec.encode))
+    let sorted = rows.sorted { order.isOrderedBefore($0, $1, by: languages) }
+    return Rows(input: input, count: count, values: sorted.prefix(count).flatMap(RowCodec.encode))
   }
 
   package mutating func noteKeys(of rows: Rows) throws(SQLError) {

@@ -41,6 +41,7 @@ package struct LookupRounds: Sendable {
   }
 
   private let lookups: BoundLookups
+  private let languages: LanguageOrder
   private var budget: Double
   private var sizeBytes = 0
   /// Row after row.
@@ -68,7 +69,9 @@ package struct LookupRounds: Sendable {
   /// The ordinary plan may also run without any dry run.
   private var hasRunDry = false
 
-  package init(_ lookups: BoundLookups) { (self.lookups, budget) = (lookups, Double(lookups.plan.budgetRows)) }
+  package init(_ lookups: BoundLookups, languages: @escaping LanguageOrder) {
+    (self.lookups, self.languages, budget) = (lookups, languages, Double(lookups.plan.budgetRows))
+  }
 
   package var isExhausted: Bool { budget < 0 || sizeBytes + calls.sizeBytes > Self.maximumBytes }
   package var missedLookup: Int? { missed.first?.key.lookup }
@@ -241,7 +244,8 @@ package struct LookupRounds: Sendable {
         if !full.isEmpty { incomplete.insert(key) }
         guard let boundary = page.boundary else { continue }
         let last = full.isEmpty ? nil : found[key]?.last.map { Array(values[$0..<$0 + full[0].columnCount]) }
-        boundaries[boundary, default: PageBoundary()].note(key, lastRow: last, order: page.order)
+        let empty = PageBoundary<Key>(languages: languages)
+        boundaries[boundary, default: empty].note(key, lastRow: last, order: page.order)
       } else {
         let hasLimit = lookups.firstRows(key.lookup) != nil
         found[key] = hasLimit ? Self.rowsAsReceived(fetches) : fetches.flatMap(\.rows)
@@ -257,7 +261,7 @@ package struct LookupRounds: Sendable {
   private func merge(_ fetches: [Fetch], full: [Fetch], into page: TableLookup.Page) -> [Int] {
     guard page.isUnderLimit || !page.order.isEmpty else { return Self.rowsAsReceived(fetches) }
     func row(_ start: Int) -> [StoredValue] { Array(values[start..<start + fetches[0].columnCount]) }
-    let precedes = page.order.isOrderedBefore
+    let precedes = { page.order.isOrderedBefore($0, $1, by: self.languages) }
     let rows = Self.rowsAsReceived(fetches).map { (start: $0, values: row($0)) }.sorted {
       precedes($0.values, $1.values)
     }

@@ -131,7 +131,7 @@ struct NarrowingPlanner {
       let own = keys.prefix { Self.column($0.expression, of: id) != nil }
       guard own.count == keys.count || table.identifiesRow(own.map(\.expression), rangeTable),
         !select.isGrouped || table.identifiesRow(select.groupBy, rangeTable),
-        own.allSatisfy({ $0.type.isMergedAsStored })
+        own.allSatisfy({ $0.isMerged(under: sorted) })
       else { continue }
       return (id, Array(own))
     }
@@ -154,5 +154,6 @@ extension Query {
 extension MergeKey {
   init(_ key: SortKey, column: Int) {
     self.init(column: column, type: key.expression.type, isDescending: key.isDescending, nullsFirst: key.nullsFirst)
+    language = key.mergedLanguage
   }
 }

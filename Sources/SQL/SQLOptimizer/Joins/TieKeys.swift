@@ -25,7 +25,9 @@ struct TieKeys {
     let known = (sorted + own).map(\.expression)
     let fixed = tablet == nil ? key.parts.map { column($0.column - 1, of: id) }.filter { !known.contains($0) } : []
     let all = own + fixed.map(SortKey.init(ascending:))
-    return all.allSatisfy(\.type.isMergedAsStored) ? all : nil
+    // Only the B-tree that serves a language's order has its later keys in such an order too.
+    let hasLanguage = sorted.contains { $0.mergedLanguage != nil }
+    return all.allSatisfy { $0.isMerged(under: hasLanguage ? all : []) } ? all : nil
   }
 
   /// For the rows that join one row of the earlier relations. Empty if there is at most one, or fetching cannot change their order.

@@ -206,7 +206,8 @@ struct NestedLoops {
 
   /// nil unless the result is sorted by columns of earlier tables, and then by columns of this one.
   private func sortedPartners(at place: Int) -> Paging? {
-    let keys = Array(resultOrder(through: place).prefix { $0.isMergedColumn(of: order[...place]) })
+    let keys = Array(
+      resultOrder(through: place).prefix { $0.isMergedColumn(of: order[...place], under: query.orderBy) })
     guard let start = keys.firstIndex(where: { $0.expression.relations == [order[place]] }),
       start > 0 || order[..<place].allSatisfy(hasOneRow),
       windowsFollowRows || select.outputs(query).flatMap(\.windows).allSatisfy({ $0.ignoresLaterRows(by: keys) })

@@ -30,7 +30,9 @@ struct PagedSubquery {
         case let own = keys.map({ $0.by($0.expression.substituting(id, inner.targets)) }),
         case .column(let table, _, _) = own[0].expression, inner.from.filterable.contains(table),
         rewriter.pathPlanner.table(table, rangeTable)?.isIndexed(own[0].expression) == true,
-        case let order = zip(own, keys).prefix(while: { $0.isMergedColumn(of: [table]) && $0.type == $1.type }),
+        case let order = zip(own, keys).prefix(while: {
+          $0.isMergedColumn(of: [table], under: own) && $0.type == $1.type && $0.mergedLanguage == $1.mergedLanguage
+        }),
         !order.isEmpty
       else { continue }
       let paging = Paging(order: order.map(\.0), boundary: boundary)
@@ -43,7 +45,8 @@ struct PagedSubquery {
   private static func keys(_ query: Query, _ select: Select, of id: Int, _ source: Query) -> [SortKey] {
     var keys = Array(
       Paging.resultOrder(query, select).prefix {
-        $0.isMergedColumn(of: [id]) && (!select.isGrouped || select.groupBy.contains($0.expression))
+        $0.isMergedColumn(of: [id], under: query.orderBy)
+          && (!select.isGrouped || select.groupBy.contains($0.expression))
       })
     if select.distinct != .no, !meetsRows(by: keys, select, of: id, source) {
       keys = Array(keys.prefix { select.targets.contains($0.expression) })

@@ -37,7 +37,7 @@ struct Paging {
     let (id, estimates) = (table.relation, table.estimates)
     let windows = select.outputs(query).flatMap(\.windows)
     func isMerged(_ key: SortKey) -> Bool {
-      guard key.expression.relations == [id], key.type.isMergedAsStored else { return false }
+      guard key.expression.relations == [id], key.isMerged(under: query.orderBy) else { return false }
       return if case .column = key.expression { true } else {
         key.expression.isPushable && (select.distinct == .all || table.isIndexed(key.expression))
       }

@@ -59,6 +59,20 @@ SELECT reading_many(
   $$SELECT * FROM part ORDER BY title LIMIT 20 OFFSET 20$$,
   $$SELECT min(title), max(title) FROM part$$);
 --> [reading_many text]
+-- Joins across shards read a page.
+CREATE TABLE loan (book int PRIMARY KEY, days int) WITH (shard = 2, autovacuum_enabled = off);
+--> CREATE TABLE
+INSERT INTO loan SELECT id, id % 30 FROM book;
+--> INSERT 0 3000
+SELECT reading_many(
+  $$SELECT * FROM book JOIN loan ON book = id ORDER BY title LIMIT 20$$,
+  $$SELECT * FROM loan JOIN book ON book = id WHERE title IS NOT NULL ORDER BY title DESC LIMIT 20 OFFSET 20$$,
+  $$SELECT * FROM book JOIN loan ON book = id ORDER BY shelf LIMIT 20$$,
+  $$SELECT * FROM book JOIN loan ON book = id ORDER BY lower(title) LIMIT 20$$,
+  $$SELECT * FROM book JOIN loan ON book = id ORDER BY plain COLLATE "de-x-icu" LIMIT 20$$,
+  $$SELECT * FROM part JOIN loan ON book = id ORDER BY title LIMIT 20$$,
+  $$SELECT title, sum(days) FROM part JOIN loan ON book = id GROUP BY id ORDER BY title LIMIT 20$$);
+--> [reading_many text]
 -- No index has this order, until the column gets it.
 SELECT reading_many($$SELECT * FROM book ORDER BY code COLLATE "sv-x-icu" LIMIT 20$$);
 --> [reading_many text]

@@ -248,3 +248,112 @@ CREATE UNIQUE INDEX taken_name ON taken (name COLLATE "sv-x-icu");
 --> CREATE INDEX
 ALTER TABLE taken ADD UNIQUE USING INDEX taken_name;
 --> ERROR 42809: index "taken_name" column number 1 does not have default sorting behavior
+-- Joins read pages of a table in its language's order, which is not that of the bytes.
+CREATE TABLE author (id int PRIMARY KEY, name text COLLATE "sv-x-icu", plain text);
+--> CREATE TABLE
+CREATE TABLE work (id int PRIMARY KEY, author int, title text COLLATE "sv-x-icu");
+--> CREATE TABLE
+CREATE INDEX ON author (name);
+--> CREATE INDEX
+CREATE INDEX ON author (lower(name));
+--> CREATE INDEX
+CREATE INDEX ON author (plain COLLATE "de-x-icu");
+--> CREATE INDEX
+CREATE INDEX ON work (author);
+--> CREATE INDEX
+CREATE INDEX ON work (title);
+--> CREATE INDEX
+INSERT INTO author SELECT g, nullif(w, 'B4'), w
+  FROM generate_series(1, 2400) g, concat((ARRAY['a', 'B', 'ä', 'Z', 'å', 'A', 'b'])[g % 7 + 1], g / 21) w;
+--> INSERT 0 2400
+INSERT INTO work SELECT g, g * 5 % 2400, (ARRAY['Ä', 'a', 'Å', 'B'])[g % 4 + 1] || g FROM generate_series(1, 1500) g;
+--> INSERT 0 1500
+ANALYZE author, work;
+--> ANALYZE
+SELECT name, w.id FROM author a JOIN work w ON author = a.id ORDER BY name, a.id, w.id LIMIT 8;
+--> [name text | id int4]
+--> A0 | 1
+--> A0 | 481
+--> A0 | 961
+--> A0 | 1441
+--> a1 | 7
+--> a1 | 487
+--> a1 | 967
+--> a1 | 1447
+SELECT name FROM author a JOIN work w ON author = a.id ORDER BY name DESC NULLS LAST LIMIT 5 OFFSET 30;
+--> [name text]
+--> ä86
+--> ä84
+--> ä84
+--> ä84
+--> ä83
+SELECT name FROM author a JOIN work w ON author = a.id WHERE w.id % 97 = 0 ORDER BY name LIMIT 6;
+--> [name text]
+--> A3
+--> A48
+--> a71
+--> A93
+--> B2
+--> b24
+SELECT name, title FROM author a JOIN work w ON author = a.id ORDER BY name DESC, title LIMIT 6;
+--> [name text | title text]
+--> NULL | a1457
+--> NULL | a17
+--> NULL | a497
+--> NULL | a977
+--> ä99 | B1379
+--> ä99 | B419
+SELECT lower(name) FROM author a JOIN work w ON author = a.id ORDER BY lower(name) DESC NULLS LAST LIMIT 5;
+--> [lower text]
+--> ä99
+--> ä99
+--> ä99
+--> ä98
+--> ä98
+SELECT plain FROM author a JOIN work w ON author = a.id ORDER BY plain COLLATE "de-x-icu" LIMIT 5;
+--> [plain text]
+--> A0
+--> A0
+--> A0
+--> A0
+--> a1
+SELECT name, count(*) FROM author a JOIN work w ON author = a.id GROUP BY name ORDER BY name LIMIT 5;
+--> [name text | count int8]
+--> A0 | 4
+--> a1 | 4
+--> A1 | 4
+--> a10 | 4
+--> A10 | 4
+SELECT DISTINCT name FROM author a JOIN work w ON author = a.id ORDER BY name LIMIT 5;
+--> [name text]
+--> A0
+--> a1
+--> A1
+--> a10
+--> A10
+SELECT name, rank() OVER (ORDER BY name) FROM author a JOIN work w ON author = a.id ORDER BY name LIMIT 7;
+--> [name text | rank int8]
+--> A0 | 1
+--> A0 | 1
+--> A0 | 1
+--> A0 | 1
+--> a1 | 5
+--> a1 | 5
+--> a1 | 5
+SELECT name, count(*) FROM (SELECT name FROM author UNION ALL SELECT title FROM work) u GROUP BY name ORDER BY name LIMIT 6;
+--> [name text | count int8]
+--> a0 | 2
+--> A0 | 3
+--> a1 | 4
+--> A1 | 3
+--> a10 | 3
+--> A10 | 3
+-- The second branch has no language of its own.
+SELECT name, count(*) FROM (SELECT title AS name FROM work UNION ALL SELECT plain FROM author) u GROUP BY name ORDER BY name LIMIT 6;
+--> [name text | count int8]
+--> a0 | 2
+--> A0 | 3
+--> a1 | 4
+--> A1 | 3
+--> a10 | 3
+--> A10 | 3
