@@ -3,6 +3,16 @@ import SQLTypes
 import Testing
 
 @Suite struct FormerOIDSettingTests {
+  @Test(arguments: [
+    [UInt32](), [7], [7, 70], [1, 9, 10, 11, 99, 100, 101, 700, 1000], Array(stride(from: 3, to: 1000, by: 7)),
+  ])
+  func `A setting lists exactly its objects, wherever they stand`(ids: [UInt32]) throws {
+    var fixture = try Fixture.cluster()
+    try fixture.append(.setSetting(name: "sql.former_schemas", value: ids.map { String($0) }.joined(separator: ",")))
+    let image = fixture.image
+    #expect((UInt32(0)...1001).filter { image.isListed(ObjectID(rawValue: $0), in: "sql.former_schemas") } == ids)
+  }
+
   @Test(arguments: [(SQLType.int4, String?.none), (.oid, "on"), (.oidArray, "on"), (.regclass, "on")])
   func `The rise to feature level 29 records whether a table stores oids`(type: SQLType, setting: String?) throws {
     var fixture = try Fixture.cluster()

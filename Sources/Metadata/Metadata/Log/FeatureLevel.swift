@@ -137,7 +137,17 @@ package enum FeatureLevel {
 extension Image {
   /// Whether a setting lists the object as one that keeps its behavior from before an upgrade.
   package func isListed(_ id: ObjectID, in setting: String) -> Bool {
-    settings[setting]?.split(separator: ",").contains { UInt32($0) == id.rawValue } == true
+    // The ids ascend, so a binary search reads only a few of them.
+    guard var rest = settings[setting]?[...].utf8 else { return false }
+    while !rest.isEmpty {
+      let middle = rest.index(rest.startIndex, offsetBy: rest.count / 2)
+      let start = rest[..<middle].lastIndex(of: UInt8(ascii: ",")).map { rest.index(after: $0) } ?? rest.startIndex
+      let end = rest[middle...].firstIndex(of: UInt8(ascii: ",")) ?? rest.endIndex
+      let found = UInt32(Substring(rest[start..<end])) ?? 0
+      if found == id.rawValue { return true }
+      rest = found < id.rawValue ? rest[end...].dropFirst() : rest[..<start].dropLast()
+    }
+    return false
   }
 
   /// `ColumnDefinition.keepsNegativeZero` for a new column of this type.
