@@ -288,6 +288,7 @@ extension Analyzer {
         throw failure(.syntaxError, "subquery must return only one column", at: subquery.location).caused(
           by: .subqueryColumnCount)
       }
+      notes.outputNames.subqueries[subquery.query] = query.columns[0].name
       return .subquery(TypedSubquery(kind: .scalar, query: query, isVolatile: query.isVolatile(rangeTable)))
     case .array:
       let query = try analyzeQuery(subquery.query, parent: scope)

@@ -170,7 +170,7 @@ extension Analyzer {
         }
         continue
       }
-      var output = Query.Column(name: target.alias ?? OutputName.name(of: target.expression), type: .unknown)
+      var output = Query.Column(name: "", type: .unknown)
       let value: TypedExpression
       if case .column(let name, false, let location) = target.expression {
         let column = try self.expressions.column(name, scope, at: location)
@@ -183,7 +183,7 @@ extension Analyzer {
         value = clause == .returning ? analyzed.withAssignedDigits ?? analyzed : analyzed
         if target.alias == nil { noteName { $0.unnamedTargets.append(target) } }
       }
-      output.type = value.type
+      (output.name, output.type) = (target.alias ?? notes.outputNames.name(of: target.expression), value.type)
       typed.append(value)
       columns.append(output)
       if mysql != nil { scope.earlierOutputs.append(Scope.Column(name: output.name, expression: value)) }

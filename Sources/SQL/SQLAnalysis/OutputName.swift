@@ -1,11 +1,16 @@
 import SQLTree
 
 /// The name that PostgreSQL gives to an output column without an alias.
-package enum OutputName {
-  package static func name(of expression: Expression) -> String { strength(of: expression).name ?? "?column?" }
+package struct OutputName {
+  /// The columns of analysed subqueries. Only the analysis knows what `*` stands for.
+  var subqueries: [SelectStatement: String] = [:]
+
+  package static func name(of expression: Expression) -> String { OutputName().name(of: expression) }
+
+  func name(of expression: Expression) -> String { strength(of: expression).name ?? "?column?" }
 
   /// A name and its strength: 2 if the user wrote it, 1 for the name of a type or keyword, 0 for none.
-  private static func strength(of expression: Expression) -> (name: String?, strength: Int) {
+  private func strength(of expression: Expression) -> (name: String?, strength: Int) {
     switch expression {
     case .column(let name, let isStar, _): return isStar ? (nil, 0) : (name.last, 2)
     case .indirection(let value, let steps, _):
@@ -35,7 +40,7 @@ package enum OutputName {
   }
 
   /// The name of a query's first column.
-  private static func firstColumn(of query: SelectStatement) -> String? {
+  private func firstColumn(of query: SelectStatement) -> String? {
     switch query.body {
     case .select(let core): return core.targets.first.flatMap { $0.alias ?? name(of: $0.expression) }
     case .values: return "column1"
@@ -43,12 +48,12 @@ package enum OutputName {
     }
   }
 
-  private static func strength(of subquery: Subquery) -> (name: String?, strength: Int) {
+  private func strength(of subquery: Subquery) -> (name: String?, strength: Int) {
     switch subquery.kind {
     case .exists: return ("exists", 2)
     case .array: return ("array", 2)
     case .scalar:
-      return (firstColumn(of: subquery.query), 2)
+      return (subqueries[subquery.query] ?? firstColumn(of: subquery.query), 2)
     case .any, .all: return (nil, 0)
     }
   }

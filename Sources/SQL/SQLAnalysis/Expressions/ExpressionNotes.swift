@@ -7,6 +7,7 @@ package struct ExpressionNotes {
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.
   var literalLocations: [ExactText: SourceLocation] = [:]
+  var outputNames = OutputName()
   var literalWidths = CharacterSets.LiteralWidths()
   /// The types of the constants, such as `regclass`, that name users' objects, by oid.
   package var registeredTypes: [UInt32: SQLType] = [:]

@@ -57,11 +57,7 @@ struct LockingSubqueries {
     switch query.body {
     case .select(var core):
       replace(&core.from, &core.condition)
-      for (place, target) in core.targets.enumerated() {
-        core.targets[place].expression = replaced(target.expression)
-        guard core.targets[place] != target else { continue }
-        core.targets[place].alias = target.alias ?? OutputName.name(of: target.expression)
-      }
+      for (place, target) in core.targets.enumerated() { core.targets[place].expression = replaced(target.expression) }
       query.body = .select(core)
     case .values(let rows) where rows.count == 1: query.body = .values([rows[0].map { replaced($0) }])
     case .setOperation(let operation, let isAll, let left, let right):
