@@ -164,9 +164,9 @@ struct InlinedFunctions {
   private func renewed(_ id: ObjectID) throws(SQLError) -> IndexDraft? {
     guard let index = session.image.indexes[id], let table = session.image.tables[index.tableID] else { return nil }
     let planner = session.state.alterationPlanner(session.image).forStoredText
-    let mayBeOlder = planner.mayHaveFormerFunctions(index, on: table)
+    let isOlder = planner.keepingFunctions(of: index, on: table).formerGeneration != nil
     func translated(_ old: IndexExpression?, _ place: Planner.IndexPlace) throws(SQLError) -> IndexExpression? {
-      guard var value = old, !value.isComputed, mayBeOlder || mayCall(value.expression) else { return old }
+      guard var value = old, !value.isComputed, isOlder || mayCall(value.expression) else { return old }
       do {
         value.storageExpression = try planner.indexExpression(
           StoredExpression(value.expression).tree(), place, of: table, replacing: value

@@ -4,7 +4,7 @@ import SQLTypes
 
 /// Built-in functions that stored values keep, although the cluster has reached `FeatureLevel.revisedFunctions`. Oldest first.
 ///
-/// ALTER COLUMN … TYPE translates an index or a check in the oldest generation that it matches, so any of them can be stored.
+/// ALTER COLUMN … TYPE translates an index or a check in the newest generation that it matches, so any of them can be stored.
 package enum FunctionGeneration: Comparable, CaseIterable, Sendable {
   /// No revision applies. Indexes and checks from before that level have these functions.
   case original

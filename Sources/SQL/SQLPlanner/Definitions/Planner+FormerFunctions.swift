@@ -6,7 +6,7 @@ extension Planner {
   /// A planner that translates the index's expressions with the functions that its stored keys were computed with.
   package func keepingFunctions(of index: IndexDefinition, on table: TableDefinition) -> Planner {
     guard index.options.condition != nil || index.parts.contains(where: { $0.expression != nil }) else { return self }
-    return oldest { former in
+    return newest { former in
       func isFormer(_ stored: IndexExpression?, _ place: IndexPlace) -> Bool {
         guard let stored else { return true }
         guard let tree = try? StoredExpression(stored.expression, parse: parse).enclosedTree() else { return false }
@@ -19,16 +19,11 @@ extension Planner {
 
   /// The same for a check, which the table's rows have passed.
   package func keepingFunctions(of check: CheckDefinition, on table: TableDefinition) -> Planner {
-    oldest { former in
+    newest { former in
       let translated = try? former.check(
         StoredExpression(check.expression, parse: parse).enclosedTree(), on: table, text: check.expression)
       return translated?.storageExpression == check.storageExpression
     }
-  }
-
-  /// Whether an earlier feature level would have stored the same expressions for the index.
-  package func mayHaveFormerFunctions(_ index: IndexDefinition, on table: TableDefinition) -> Bool {
-    keepingFunctions(of: index, on: table).formerGeneration != nil
   }
 
   /// Whether a generated column's expression has other results in a former routine. One of MySQL keeps its own generation.
@@ -43,10 +38,12 @@ extension Planner {
     return texts[0] != texts[1] && !text.hasPrefix("mysql.")
   }
 
-  /// Tries each generation of functions, and falls back on the newest.
-  private func oldest(where matches: (Planner) -> Bool) -> Planner {
+  /// The newest generation of functions that matches, or else the present one. Generations that agree on an expression may differ
+  /// once its column has another type.
+  private func newest(where matches: (Planner) -> Bool) -> Planner {
+    if matches(self) { return self }
     var former = self
-    for generation in FunctionGeneration.allCases {
+    for generation in FunctionGeneration.allCases.reversed() {
       former.formerGeneration = generation
       if matches(former) { return former }
     }
