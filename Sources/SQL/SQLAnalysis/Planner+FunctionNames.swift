@@ -24,6 +24,25 @@ extension Planner {
     return function.oid
   }
 
+  /// The schemas that a value of `regtype`, `regproc` or `regprocedure` names, also for its arguments; none for other types.
+  func schemas(namedIn text: String, as type: SQLType) -> [String] {
+    guard text.contains(".") else { return [] }
+    var names: [[String]] = []
+    if type.oid == SQLType.regtype.oid {
+      names = [(try? RelationNames.parts(text)) ?? []]
+    } else if [SQLType.regproc.oid, SQLType.regprocedure.oid].contains(type.oid),
+      case .routine(.drop(let references, _, _))? = try? parse("DROP ROUTINE " + text).first?.statement
+    {
+      names = [references[0].name] + (references[0].types ?? []).map(\.name)
+    }
+    return names.compactMap { $0.dropLast().last }
+  }
+
+  /// Throws 42501 unless the session's role may use these schemas.
+  package func checkSchemas(namedIn text: String, as type: SQLType) throws(SQLError) {
+    for name in schemas(namedIn: text, as: type) { try names.checkUsage(of: image.schema(named: name)) }
+  }
+
   private static func parts(_ text: String) throws(SQLError) -> (name: String, arguments: [UInt32]?) {
     guard let open = text.firstIndex(of: "("), text.last == ")" else { return (try plainName(text), nil) }
     var arguments: [UInt32] = []

@@ -93,7 +93,9 @@ extension Call {
       variable.like.flatMap { try? place(of: $0).type }
       ?? (routine.generation == interpreter.generation ? routine.types[slot] : nil)
     if type == nil {
-      type = interpreter.planner.image.resolved(try interpreter.planner.routineType(name))
+      let (planner, schema) = (interpreter.planner, name.name.dropLast(name.isOfColumn ? 2 : 1).last)
+      try planner.names.checkUsage(of: schema.flatMap(planner.image.schema))
+      type = planner.image.resolved(try planner.routineType(name))
       routine.types[slot] = type
     }
     if let collation = variable.collation {

@@ -191,6 +191,7 @@ extension TypeResolver {
     func oid(_ value: UInt32) -> TypedExpression { .constant(.integer(Int64(value)), target.base) }
     if literal == "-" { return oid(0) }
     if let number = UInt32(literal) { return oid(number) }
+    for schema in planner.schemas(namedIn: literal, as: target) { try analyzer.lookUp(schema: schema, at: location) }
     switch target.oid {
     case SQLType.regclass.oid:
       let name = try qualifiedName(literal, at: location)

@@ -8,6 +8,7 @@ extension Planner {
     guard
       case .cast(.constant, let name, _)? = try? parse("SELECT CAST(NULL AS \(text))").first?.statement.onlyExpression
     else { throw SQLError(.syntaxError, "invalid type name \"\(text)\"") }
+    try names.checkUsage(of: name.name.dropLast().last.flatMap(image.schema))
     if let type = try? resolve(name, text: "") {
       guard (type.elementType ?? type).oid == SQLType.record.oid, name.name.last != "record" else { return type.oid }
       // The type of a table's rows has the table's oid, and its array type has none.

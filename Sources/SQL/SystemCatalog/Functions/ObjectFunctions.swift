@@ -79,6 +79,7 @@ struct ObjectFunctions {
     },
     "to_regprocedure": { call throws(SQLError) in
       guard call.text.contains("(") else { throw SQLError(.invalidTextRepresentation, "expected a left parenthesis") }
+      try call.view.planner.checkSchemas(namedIn: call.text, as: .regprocedure)
       return call.function(call.text, as: .regprocedure)
     },
     "to_regtype": { call throws(SQLError) in try call.view.planner.typeOID(named: call.text).map(StoredValue.oid) },

@@ -136,6 +136,7 @@ extension PrivilegeQuestion {
       if let oid = try view.planner.typeOID(named: name) { return try find(.oid(oid), view) }
       (id, state) = (nil, .undefinedObject)
     case .function:
+      try view.planner.checkSchemas(namedIn: name, as: .regprocedure)
       return ObjectID(rawValue: try view.planner.functionOID(named: name, as: .regprocedure))
     default: return ObjectID(rawValue: try RelationNames.oid(name, view.names))
     }

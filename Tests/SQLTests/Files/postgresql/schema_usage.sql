@@ -68,6 +68,14 @@ CREATE FUNCTION hall.defined() RETURNS bigint SECURITY DEFINER LANGUAGE sql AS '
 CREATE FUNCTION hall.defaulted(m vault.mood DEFAULT 'sad'::vault.mood, n int DEFAULT vault.thrice(1)) RETURNS text LANGUAGE plpgsql AS
   'BEGIN RETURN m::text || n; END';
 --> CREATE FUNCTION
+CREATE FUNCTION hall.declared() RETURNS int SECURITY DEFINER LANGUAGE plpgsql AS
+  'DECLARE whole vault.item%rowtype; part vault.item.id%type = 7; BEGIN RETURN part; END';
+--> CREATE FUNCTION
+CREATE TABLE hall.kinds (id int PRIMARY KEY, kind regtype DEFAULT 'vault.mood'::regtype CHECK (kind = 'vault.mood'::regtype),
+  more regtype[] DEFAULT '{vault.mood}');
+--> CREATE TABLE
+CREATE VIEW hall.named AS SELECT 'vault.mood'::regtype::text AS kind, 'vault.twice(int)'::regprocedure::text AS routine;
+--> CREATE VIEW
 GRANT ALL ON ALL TABLES IN SCHEMA vault, hall TO visitor;
 --> GRANT
 GRANT ALL ON vault.numbers TO visitor;
@@ -122,6 +130,47 @@ SELECT * FROM vault.numbers;
 --> ERROR 42501: permission denied for schema vault
 SELECT to_regclass('vault.item');
 --> ERROR 42501: permission denied for schema vault
+SELECT 'vault.mood'::regtype;
+--> ERROR 42501: permission denied for schema vault
+SELECT 'vault.mood[]'::regtype;
+--> ERROR 42501: permission denied for schema vault
+SELECT 'vault.missing'::regtype;
+--> ERROR 42501: permission denied for schema vault
+SELECT 'vault.twice'::regproc;
+--> ERROR 42501: permission denied for schema vault
+SELECT 'vault.twice(int)'::regprocedure;
+--> ERROR 42501: permission denied for schema vault
+SELECT 'hall.defaulted(vault.mood, int)'::regprocedure;
+--> ERROR 42501: permission denied for schema vault
+SELECT name::regtype::text FROM (VALUES ('vault.mood')) v (name);
+--> ERROR 42501: permission denied for schema vault
+-- differs: a cast at run time is not checked, because stored array literals are read by the same cast
+--< [name text]
+--< vault.mood
+SELECT name::regproc::text FROM (VALUES ('vault.twice')) v (name);
+--> ERROR 42501: permission denied for schema vault
+-- differs: a cast at run time is not checked, because stored array literals are read by the same cast
+--< [name text]
+--< vault.twice
+SELECT to_regtype('vault.mood');
+--> ERROR 42501: permission denied for schema vault
+SELECT to_regprocedure('vault.twice(int)');
+--> ERROR 42501: permission denied for schema vault
+SELECT has_type_privilege('vault.mood', 'USAGE');
+--> ERROR 42501: permission denied for schema vault
+SELECT has_function_privilege('vault.twice(int)', 'EXECUTE');
+--> ERROR 42501: permission denied for schema vault
+SELECT 'pg_catalog.int4'::regtype::text, 'hall.bound'::regproc::text;
+--> [text text | text text]
+--> integer | hall.bound
+DO 'DECLARE whole vault.item%rowtype; BEGIN END';
+--> ERROR 42501: permission denied for schema vault
+DO 'DECLARE part vault.item.id%type; BEGIN END';
+--> ERROR 42501: permission denied for schema vault
+DO 'DECLARE plain vault.mood; BEGIN END';
+--> ERROR 42501: permission denied for schema vault
+DO 'DECLARE whole hall.item%rowtype; part hall.item.id%type; BEGIN END';
+--> DO
 SELECT has_table_privilege('vault.item', 'SELECT');
 --> ERROR 42501: permission denied for schema vault
 CREATE TABLE vault.mine (id int);
@@ -161,6 +210,13 @@ UPDATE hall.entry SET size = 9, mood = 'glad' RETURNING size;
 --> [size int4]
 --> 9
 --> UPDATE 1
+INSERT INTO hall.kinds VALUES (1) RETURNING kind::text, more::text, more[1] = kind AS same;
+--> [kind text | more text | same bool]
+--> vault.mood | {vault.mood} | t
+--> INSERT 0 1
+SELECT *, hall.declared() FROM hall.named;
+--> [kind text | routine text | declared int4]
+--> vault.mood | vault.twice(integer) | 7
 INSERT INTO hall.inbox VALUES (5);
 --> INSERT 0 1
 SELECT hall.bound(), hall.defined(), hall.defaulted();
