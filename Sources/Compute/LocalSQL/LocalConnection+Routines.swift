@@ -18,14 +18,15 @@ extension LocalConnection: RoutineHost {
 
   /// SQLite's `pg_routine`.
   func call(
-    _ id: ObjectID, asSet: Bool, types: SQLType, collation: TextCollation?, _ arguments: ArraySlice<StoredValue>
+    _ id: ObjectID, by caller: ObjectID?, asSet: Bool, types: SQLType, collation: TextCollation?,
+    _ arguments: ArraySlice<StoredValue>
   ) throws(SQLError)
     -> StoredValue
   {
     let interpreter = try interpreter()
     let checksVariables = interpreter.isIdle && context?.hasFrozenVariables == true
     let settings = interpreter.isIdle && context?.hasFrozenSettings == true ? session.settings : nil
-    let result = try interpreter.call(id, asSet: asSet, types: types, collation: collation, arguments)
+    let result = try interpreter.call(id, by: caller, asSet: asSet, types: types, collation: collation, arguments)
     if checksVariables || settings != nil && settings != session.settings { _ = try ask(.checkFrozenValues) }
     return result
   }

@@ -277,8 +277,10 @@ final class LocalConnection {
         // The routine's expressions use the same places.
         let kept = session.keptValues
         defer { session.keptValues = kept }
+        let caller = UInt32(truncatingIfNeeded: arguments.integer(0) >> 32)
         let result = try connection.call(
-          ObjectID(rawValue: oid(arguments[0])), asSet: arguments[1] == .integer(1), types: arguments.type(2),
+          ObjectID(rawValue: oid(arguments[0])), by: caller == 0 ? nil : ObjectID(rawValue: caller),
+          asSet: arguments[1] == .integer(1), types: arguments.type(2),
           collation: arguments.integer(3) == 0 ? nil : TextCollation(oid: UInt16(clamping: arguments.integer(3))),
           call.dropFirst(4))
         lookups?.use { $0.note(result, ofRoutine: call) }

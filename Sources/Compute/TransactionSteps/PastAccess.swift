@@ -67,7 +67,13 @@ final class PastAccess {
       // A statement of a MySQL procedure tells only its role, so any such procedure may be running.
       let functions =
         known.map { [$0] } ?? present.functions.values.filter { $0.isMySQL && $0.isProcedure }.map(\.id)
-      if functions.contains(where: { !isUnchanged($0) || hasGained($0, caller) }) { readers.append(caller) }
+      // A MySQL view calls functions as its definer, and may be new.
+      let isByView = known.map {
+        present.functions[$0]?.isSecurityDefiner != true || !past.privileges(of: caller, on: $0).contains(.execute)
+      }
+      if isByView == true || functions.contains(where: { !isUnchanged($0) || hasGained($0, caller) }) {
+        readers.append(caller)
+      }
       caller = definer
     }
     return readers

@@ -24,6 +24,8 @@ extension Interpreter {
     !program.words.isDisjoint(with: Self.tableWords) || callsRoutines(program)
   }
 
+  func dependsOnRole(_ program: Program) -> Bool { reachesTables(program) || program.words.contains("current_user") }
+
   private func callsRoutines(_ program: Program) -> Bool {
     program.words.contains { !planner.image.functions(named: $0).isEmpty }
   }

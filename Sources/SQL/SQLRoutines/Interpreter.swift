@@ -50,8 +50,10 @@ package final class Interpreter {
   /// SQLite's `pg_routine`.
   ///
   /// - Parameter types: a record of the result and the arguments. A field's name is empty, or the oid of its domain.
+  /// - Parameter caller: the definer of a MySQL view, who needs EXECUTE and is the function's invoker; nil: the current role.
   package func call(
-    _ id: ObjectID, asSet: Bool, types: SQLType, collation: TextCollation?, _ arguments: ArraySlice<StoredValue>
+    _ id: ObjectID, by caller: ObjectID?, asSet: Bool, types: SQLType, collation: TextCollation?,
+    _ arguments: ArraySlice<StoredValue>
   ) throws(SQLError)
     -> StoredValue
   {
@@ -66,7 +68,15 @@ package final class Interpreter {
     guard function.result != .trigger else {
       throw SQLError(.featureNotSupported, "trigger functions can only be called as triggers")
     }
-    try checkExecute(function)
+    let caller = caller.flatMap { planner.image.roles[$0]?.name == planner.session.user ? nil : $0 }
+    if let caller { try checkExecute(function, as: caller) } else { try checkExecute(function) }
+    let enters = caller != nil && !function.isSecurityDefiner && dependsOnRole(routine.program)
+    if enters, let caller {
+      var defined = function
+      (defined.ownerID, defined.traits["security"]) = (caller, "definer")
+      _ = try host.ask(.enter(defined))
+    }
+    defer { if enters { _ = try? host.ask(.leave) } }
     if function.isStrict, arguments.contains(.null) {
       return asSet ? .text(function.returnsSet ? "{}" : "{NULL}") : .null
     }

@@ -42,9 +42,12 @@ struct StoredFunctions: AnalyzerPart {
     let result = expressions.resolved(function.result ?? .void)
     let width = CharacterSets.width(ofDeclared: head.result, hasDatabaseCollation: head.databaseCollation != nil)
     let collation = planner.image.available(head.result?.collation?.order ?? .general).with(width: width)
-    let typed = RoutineCall(
+    var typed = RoutineCall(
       function: function, arguments: arguments, places: [],
       result: result.category == .string ? result.with(collation: collation) : result)
+    if analyzer.context.viewCollation != nil, analyzer.context.expressionLevel == nil {
+      typed.caller = analyzer.context.viewOwner
+    }
     let value = try expressions.value(of: typed, at: call.location)
     if result == .uuid, analyzer.hasMySQLOrders { return try uuids.converted(value, to: .mysqlUUID) }
     return typing.declaring(value, as: head.result?.stored.oid == result.oid ? head.result : nil)

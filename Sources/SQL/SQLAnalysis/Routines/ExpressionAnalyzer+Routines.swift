@@ -23,16 +23,20 @@ package struct RoutineCall {
   var collation: TextCollation?
   /// By the places of polymorphic inputs: their domains.
   var domains: [Int: SQLType] = [:]
+  /// The definer of a MySQL view that has the call; nil: the current role calls.
+  var caller: ObjectID?
 
   /// The call by SQLite: the function's id, the types of its result and arguments as those of a record, and the arguments. A
-  /// set is an array of texts. A record's description has no domains, so their oids are the names of its fields.
+  /// set is an array of texts. A record's description has no domains, so their oids are the names of its fields. The
+  /// `caller` is in the upper 32 bits of the id, because indexes store this text.
   func expression(asSet: Bool) -> TypedExpression {
     let types = SQLType.record(
       of: ([result] + arguments.indices.map { domains[$0] ?? arguments[$0].type }).map {
         .init(name: $0.hasDomain ? String($0.oid) : "", type: $0)
       })
+    let id = Int64(caller?.rawValue ?? 0) << 32 | Int64(function.id.rawValue)
     let list =
-      ["\(function.id)", asSet ? "1" : "0", types.argument, "\(collation?.oid ?? 0)"]
+      ["\(id)", asSet ? "1" : "0", types.argument, "\(collation?.oid ?? 0)"]
       + arguments.indices.map { "$\($0 + 1)" }
     let signature = FunctionSignature(
       kind: .function, name: function.name, argumentTypes: arguments.map(\.type),

@@ -60,9 +60,7 @@ extension Call {
     }
     mysql.isGuarded = interpreter.calls.contains(where: \.mysql.isGuarded)
     // At the top level each statement brings them along, because a commit ends what `enter` has set.
-    let enters =
-      routine.changesSession && !mysql.isTopLevel
-      && (interpreter.reachesTables(routine.program) || routine.program.words.contains("current_user"))
+    let enters = routine.changesSession && !mysql.isTopLevel && interpreter.dependsOnRole(routine.program)
     if enters { try ask(.enter(routine.function)) }
     let insertID = interpreter.nestedInsertID
     defer {
