@@ -1,5 +1,6 @@
 import ClusterTransactions
 import EventLoop
+import LocalSQL
 import PlanAdmission
 import RowStreams
 import SQLPlanner
@@ -412,7 +413,9 @@ extension QueryExecution {
   {
     guard !order.isEmpty, rows.isInMemory else { return rows.slices(scope.cancellation) }
     let all = try await failingAsync { () throws(SQLError) in try await rows.rows(0..<rows.rowCount) }
-    let sorted = RowBatch(columnCount: all.columnCount, rows: all.rows.sorted(by: order.isOrderedBefore))
+    let sorted = RowBatch(
+      columnCount: all.columnCount, rows: all.rows.sorted { order.isOrderedBefore($0, $1, by: SharedLookups.languages) }
+    )
     return RowSlices(StaticSource(sorted), scope.cancellation, size: rows.sliceRows)
   }
 

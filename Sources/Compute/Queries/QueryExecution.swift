@@ -1,5 +1,6 @@
 import ClusterTransactions
 import EventLoop
+import LocalSQL
 import Metadata
 import RowStreams
 import SQLPlanner
@@ -171,7 +172,7 @@ package struct QueryExecution {
     }
     return MergeSource(
       sources, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
-      isOrderedBefore: { plan.order.isOrderedBefore($0, $1) })
+      isOrderedBefore: { plan.order.isOrderedBefore($0, $1, by: SharedLookups.languages) })
   }
 
   /// Reads all rows, because their transaction may send other requests before it uses them. Also returns where the rows of each

@@ -110,12 +110,7 @@ extension LocalInput {
 
 extension [MergeKey] {
   /// Whether the left row sorts before the right one; used to merge the fragments' sorted rows.
-  package func isOrderedBefore(_ left: [StoredValue], _ right: [StoredValue]) -> Bool {
-    isOrderedBefore(left, right) { _, _, _ in preconditionFailure("a merge key has a language") }
-  }
-
-  /// The same for keys that may have a language.
-  func isOrderedBefore(_ left: [StoredValue], _ right: [StoredValue], by languages: LanguageOrder) -> Bool {
+  package func isOrderedBefore(_ left: [StoredValue], _ right: [StoredValue], by languages: LanguageOrder) -> Bool {
     for key in self {
       let (a, b) = (left[key.column], right[key.column])
       if a.isNull || b.isNull {

@@ -44,7 +44,8 @@ extension SQLWriter {
   }
 
   /// A SELECT of the targets, from a subquery with the order and the limits of `rows`.
-  private mutating func computing(_ late: LateTargets, of select: Select, over rows: Query) throws(SQLError) -> SQLText {
+  private mutating func computing(_ late: LateTargets, of select: Select, over rows: Query) throws(SQLError) -> SQLText
+  {
     var (inner, first) = (select, rows)
     inner.targets = late.early
     let source: SQLText = "o\(orderedSources)"

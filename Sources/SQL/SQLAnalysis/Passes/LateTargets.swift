@@ -29,7 +29,8 @@ package struct LateTargets {
     }
     guard select.targets.contains(where: { !keys.contains($0) && $0.needsSortedRows }) else { return nil }
     try self.init(select, rangeTable, isComputed: isComputed, hasEarlySubqueries: \.admitsEarlySubqueries) { target in
-      !keys.contains(target) && (target.admitsEarlySubqueries && !target.volatileSites.isEmpty || target.needsSortedRows)
+      !keys.contains(target)
+        && (target.admitsEarlySubqueries && !target.volatileSites.isEmpty || target.needsSortedRows)
     }
   }
 

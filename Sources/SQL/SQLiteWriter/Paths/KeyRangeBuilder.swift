@@ -128,7 +128,9 @@ package struct KeyRangeBuilder {
       }
     }
     let writer = SQLWriter(rangeTable: analysis.rangeTable, place: .storage, tables: [:])
-    guard !isUnfit, !value.isVolatile, var local = try? writer.localExpression(value, isStable: true) else { return nil }
+    guard !isUnfit, !value.isVolatile, var local = try? writer.localExpression(value, isStable: true) else {
+      return nil
+    }
     local.needsSession = true
     return .expression(local)
   }

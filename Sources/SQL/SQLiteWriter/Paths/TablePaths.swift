@@ -100,7 +100,8 @@ package struct TablePaths {
           next = Self.tightest(usable)
         }
         // Any of several subqueries may have the fewest values.
-        for other in optional where next.first?.semiJoin != nil && other.semiJoin != nil && other.source != next[0].source {
+        for other in optional
+        where next.first?.semiJoin != nil && other.semiJoin != nil && other.source != next[0].source {
           all.append(path(index, used + [other], keyCount: keyCount + 1, tests, order))
         }
         guard !next.isEmpty else { break }
