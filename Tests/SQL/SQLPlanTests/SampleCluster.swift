@@ -8,6 +8,7 @@ import SystemCatalog
 
 /// Runs plans against a SQLite database per shard, as a compute node would: what the planner promises, in a few lines.
 final class SampleCluster {
+  private let languages: LanguageOrder = { SQLiteDatabase.compare($0, $1, in: $2) }
   let catalog: SampleCatalog
   private let shards: [ShardID: SQLiteDatabase]
   private var sequenceValue: Int64 = 0
@@ -70,8 +71,8 @@ final class SampleCluster {
       var rows = try fragments.flatMap { try fragment($0) }
       // A stable sort stands for the merge.
       rows = rows.enumerated().sorted { left, right in
-        merge.order.isOrderedBefore(left.element, right.element)
-          || (!merge.order.isOrderedBefore(right.element, left.element) && left.offset < right.offset)
+        merge.order.isOrderedBefore(left.element, right.element, by: languages)
+          || (!merge.order.isOrderedBefore(right.element, left.element, by: languages) && left.offset < right.offset)
       }.map(\.element)
       let offset = try merge.offset.map { try value($0).integerValue ?? 0 } ?? 0
       rows = Array(rows.dropFirst(Int(offset)))
@@ -103,7 +104,7 @@ final class SampleCluster {
         of: relation, columns: columns)
       try tables[index].append(loaded[index]!.flatMap(RowCodec.encode), rowCount: loaded[index]!.count)
     }
-    var schedule = FetchSchedule(inputs, languages: { SQLiteDatabase.compare($0, $1, in: $2) })
+    var schedule = FetchSchedule(inputs, languages: languages)
     while true {
       while let fetches = schedule.beginRound() {
         var ready: [FetchSchedule.Rows?] = []
