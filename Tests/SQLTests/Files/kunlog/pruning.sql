@@ -98,11 +98,17 @@ SELECT condition, a.* FROM (VALUES
 --> spans = '{[1,2)}' | 1 of 3 | 1
 -- Values that need the session.
 CREATE TABLE timed (moment timestamptz, local timestamp) PARTITION BY RANGE (moment);
+--> CREATE TABLE
 CREATE TABLE timed_old PARTITION OF timed FOR VALUES FROM (MINVALUE) TO ('2020-01-01');
+--> CREATE TABLE
 CREATE TABLE timed_new PARTITION OF timed FOR VALUES FROM ('2020-01-01') TO (MAXVALUE) PARTITION BY RANGE (local);
+--> CREATE TABLE
 CREATE TABLE timed_near PARTITION OF timed_new FOR VALUES FROM (MINVALUE) TO ('2500-01-01');
+--> CREATE TABLE
 CREATE TABLE timed_far PARTITION OF timed_new FOR VALUES FROM ('2500-01-01') TO (MAXVALUE);
+--> CREATE TABLE
 INSERT INTO timed VALUES ('2010-01-01', '2010-01-01'), (now(), now()), (now(), '2600-01-01');
+--> INSERT 0 3
 SELECT condition, a.* FROM (VALUES
   ($$moment > now() - interval '1 day'$$),
   ($$moment < date_trunc('year', now()) - interval '200 years'$$),
@@ -110,10 +116,20 @@ SELECT condition, a.* FROM (VALUES
   ($$moment > now() - interval '1 day' AND local <= now()$$),
   ($$local > now() + interval '1000 years'$$),
   ($$local < 'infinity'::timestamptz$$)) v (condition), asked('timed', condition) a;
+--> [condition text | partitions text | total int8]
+--> local < 'infinity'::timestamptz | 3 of 3 | 3
+--> local > now() + interval '1000 years' | 2 of 3 | 0
+--> moment < date_trunc('year', now()) - interval '200 years' | 1 of 3 | 0
+--> moment > clock_timestamp() - interval '1 day' | 3 of 3 | 2
+--> moment > now() - interval '1 day' AND local <= now() | 1 of 3 | 1
+--> moment > now() - interval '1 day' | 2 of 3 | 2
 SET app.tenant = '7';
+--> SET
 SET app.tenants = '7,7';
+--> SET
 CREATE FUNCTION tenant() RETURNS int STABLE LANGUAGE plpgsql AS $$
   BEGIN RETURN (SELECT max(id) FROM hashed WHERE id <= current_setting('app.tenant')::int); END $$;
+--> CREATE FUNCTION
 SELECT condition, a.* FROM (VALUES
   ($$id = current_setting('app.tenant')::int$$),
   ($$id = tenant()$$),
@@ -122,15 +138,37 @@ SELECT condition, a.* FROM (VALUES
   ($$id = ANY (string_to_array(current_setting('app.tenants'), ',')::int[])$$),
   ($$id = current_setting('app.missing', true)::int$$),
   ($$id = current_setting('app.tenant')::int AND set_config('app.other', '', true) = ''$$)) v (condition), asked('hashed', condition) a;
+--> [condition text | partitions text | total int8]
+--> id = (SELECT current_setting('app.tenant')::int) | 4 of 4 | 1
+--> id = ANY (string_to_array(current_setting('app.tenants'), ',')::int[]) | 1 of 4 | 1
+--> id = current_setting('app.missing', true)::int | 0 of 4 | 0
+--> id = current_setting('app.tenant')::int AND set_config('app.other', '', true) = '' | 4 of 4 | 1
+--> id = current_setting('app.tenant')::int | 1 of 4 | 1
+--> id = tenant() | 1 of 4 | 1
+--> id IN (7, current_setting('app.tenant')::int) | 1 of 4 | 1
 SELECT count(*) FROM hashed WHERE id = current_setting('app.missing')::int;
+--> ERROR 42704: unrecognized configuration parameter "app.missing"
 -- A cached plan follows the setting.
 PREPARE bump AS UPDATE hashed SET n = n + 10 WHERE id = current_setting('app.tenant')::int RETURNING id, n;
+--> PREPARE
 PREPARE hold AS SELECT id, n FROM hashed WHERE id = current_setting('app.tenant')::int FOR UPDATE;
+--> PREPARE
 EXECUTE bump;
+--> [id int4 | n int4]
+--> 7 | 11
+--> UPDATE 1
 EXECUTE hold;
+--> [id int4 | n int4]
+--> 7 | 11
 SET app.tenant = '1';
+--> SET
 EXECUTE bump;
+--> [id int4 | n int4]
+--> 1 | 11
+--> UPDATE 1
 EXECUTE hold;
+--> [id int4 | n int4]
+--> 1 | 11
 CREATE FUNCTION requests(statement text) RETURNS text LANGUAGE plpgsql AS $$
   DECLARE line text; found text;
   BEGIN
@@ -139,8 +177,14 @@ CREATE FUNCTION requests(statement text) RETURNS text LANGUAGE plpgsql AS $$
     END LOOP;
     RETURN found;
   END $$;
+--> CREATE FUNCTION
 SELECT statement, requests(statement) FROM (VALUES
   ($$SELECT * FROM hashed WHERE n = 100$$),
   ($$SELECT * FROM hashed WHERE id = current_setting('app.tenant')::int$$),
   ($$SELECT * FROM hashed WHERE id = current_setting('app.tenant')::int FOR UPDATE$$),
   ($$DELETE FROM hashed WHERE id = current_setting('app.tenant')::int$$)) v (statement);
+--> [statement text | requests text]
+--> DELETE FROM hashed WHERE id = current_setting('app.tenant')::int | 1
+--> SELECT * FROM hashed WHERE id = current_setting('app.tenant')::int FOR UPDATE | 1
+--> SELECT * FROM hashed WHERE id = current_setting('app.tenant')::int | 1
+--> SELECT * FROM hashed WHERE n = 100 | 4

@@ -100,15 +100,24 @@ SELECT id FROM member WHERE (note, id) IN (VALUES ('a5', 5), ('a5', 8), ('a9', N
 --> 5
 -- A tree with materialized paths, as a content management system has it.
 CREATE TABLE page (id int PRIMARY KEY, path text COLLATE "C" NOT NULL UNIQUE, depth int, made int) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
 CREATE TABLE edit (id int PRIMARY KEY, page int, editor int, kind int, name text, UNIQUE (kind, name)) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
 CREATE INDEX ON edit (page);
+--> CREATE INDEX
 CREATE INDEX ON edit (editor);
+--> CREATE INDEX
 INSERT INTO page SELECT g, 'r' || lpad(g::text, 5, '0'), g % 50, g FROM generate_series(1, 10000) g;
+--> INSERT 0 10000
 INSERT INTO edit SELECT g, g, g / 10, g % 2, g FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
 ANALYZE page, edit;
+--> ANALYZE
 SELECT reads_few($$SELECT made FROM page WHERE path LIKE 'r%' AND path <= 'r00007' ORDER BY path DESC LIMIT 1$$) AS previous,
   reads_few($$SELECT made FROM page WHERE path LIKE 'r%' AND path LIKE 'r0001%'$$) AS two_prefixes,
   reads_few($$SELECT made FROM page WHERE path > 'a' AND path > 'r09990'$$) AS two_bounds;
+--> [previous bool | two_prefixes bool | two_bounds bool]
+--> t | t | t
 CREATE FUNCTION steps(query text, pattern text) RETURNS SETOF text LANGUAGE plpgsql AS $$
   DECLARE line text;
   BEGIN
@@ -116,13 +125,30 @@ CREATE FUNCTION steps(query text, pattern text) RETURNS SETOF text LANGUAGE plpg
       IF line ~ pattern THEN RETURN NEXT substring(line FROM pattern); END IF;
     END LOOP;
   END $$;
+--> CREATE FUNCTION
 -- The second IN has the fewest values.
 SELECT steps('SELECT made FROM page WHERE id IN (SELECT id FROM page) AND id IN (SELECT page FROM edit WHERE editor = 7)', 'Rows Read: \d+');
+--> [steps text]
+--> Rows Read: 10
+--> Rows Read: 10
+--> Rows Read: 10
 -- The subquery runs for the five rows of the result.
 SELECT steps('SELECT (SELECT max(editor) FROM edit WHERE page = p.id) FROM page p WHERE id < 1000 ORDER BY made DESC LIMIT 5', 'Rows Read: \d+');
+--> [steps text]
+--> Rows Read: 5
+--> Rows Read: 999
 SELECT steps('SELECT (SELECT max(editor) FROM edit WHERE page = p.id), count(*) OVER () FROM page p WHERE id < 1000 ORDER BY id DESC LIMIT 5',
   'Rows Read: \d+');
+--> [steps text]
+--> Rows Read: 5
+--> Rows Read: 999
 -- A scan beats an index that only gives the order, or whose range has all rows.
 SELECT steps('SELECT made FROM page WHERE depth = 1 ORDER BY path', '\w+ Scan [a-z]+ \w+');
+--> [steps text]
+--> Seq Scan on page
 SELECT steps($$SELECT sum(made) FROM page WHERE path LIKE 'r%'$$, 'Tablet: .*');
+--> [steps text]
+--> Tablet: SCAN r0
 SELECT reads_few('SELECT editor FROM page p LEFT JOIN edit e ON kind IN (0, 1) AND name = p.id::text WHERE p.id < 9');
+--> [reads_few bool]
+--> t
