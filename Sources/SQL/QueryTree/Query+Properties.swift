@@ -89,3 +89,11 @@ extension FromNode {
     }
   }
 }
+
+extension Query {
+  /// Whether it is like `(SELECT current_setting('app.tenant'))`, which policies often say.
+  package var hasOnlyTargets: Bool {
+    guard case .select(let select) = body else { return false }
+    return select.from.isEmpty && commonTables.isEmpty
+  }
+}

@@ -51,12 +51,16 @@ struct PredicateCollector {
     for select in selects { collect(select) }
   }
 
-  /// What pruning and global indexes can use: `predicates`, and IN over VALUES, which is not passed on to shards.
+  /// What pruning and global indexes can use: `predicates`, and conditions with subqueries that read no table, which are
+  /// not passed on to shards.
   func keyConditions(of id: Int) -> [TypedExpression] {
     var conditions = predicates[id] ?? []
-    for filter in filters {
-      guard case .subquery(let subquery) = filter.condition, case .values = subquery.query.body else { continue }
-      if filter.relations.contains(id), filter.condition.relations == [id] { conditions.append(filter.condition) }
+    for filter in filters where filter.condition.hasSubquery && filter.relations.contains(id) {
+      let readsTables = filter.condition.contains { part in
+        guard case .subquery(let subquery) = part else { return false }
+        return if case .values = subquery.query.body { false } else { !subquery.query.hasOnlyTargets }
+      }
+      if !readsTables, filter.condition.relations == [id] { conditions.append(filter.condition) }
     }
     return conditions
   }

@@ -70,7 +70,8 @@ package struct EntryPlanner {
   /// The SQL for alternatives. Entries may lack the other columns that VALUES is compared with.
   private static func condition(_ alternatives: [[KeyCondition]]) -> TypedExpression? {
     let branches = alternatives.compactMap { conditions in
-      TypedExpression.all(conditions.map { $0.sql.hasSubquery ? .inList($0.key, $0.values, isNegated: false) : $0.sql })
+      TypedExpression.all(
+        conditions.map { if case .subquery = $0.sql { .inList($0.key, $0.values, isNegated: false) } else { $0.sql } })
     }
     return branches.count > 1 ? .or(branches) : branches.first
   }

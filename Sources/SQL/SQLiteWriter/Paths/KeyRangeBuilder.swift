@@ -180,11 +180,3 @@ extension KeyCondition {
     return equality
   }
 }
-
-extension Query {
-  /// Whether it is like `(SELECT current_setting('app.tenant'))`, which policies often say.
-  fileprivate var hasOnlyTargets: Bool {
-    guard case .select(let select) = body else { return false }
-    return select.from.isEmpty && commonTables.isEmpty
-  }
-}

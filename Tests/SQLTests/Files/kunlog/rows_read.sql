@@ -152,3 +152,4 @@ SELECT steps($$SELECT sum(made) FROM page WHERE path LIKE 'r%'$$, 'Tablet: .*');
 SELECT reads_few('SELECT editor FROM page p LEFT JOIN edit e ON kind IN (0, 1) AND name = p.id::text WHERE p.id < 9');
 --> [reads_few bool]
 --> t
+SELECT reads_few('SELECT made FROM edit e JOIN page p ON name = p.id::varchar(50) WHERE editor = 7');
