@@ -3,6 +3,7 @@
 import sys
 import time
 
+import pymysql
 from operating import connect, refused
 
 port = int(sys.argv[3])
@@ -90,3 +91,19 @@ for number, (before, after, query, expected) in enumerate(CASES):
         guest.execute(f"set kunlog.as_of = '{moment}'")
         found = refused(guest, own(number, query))
         assert found == expected, (before, after, query, found)
+
+# A view of MySQL's dialect calls functions as its definer, so a new one must not open the past.
+mysql = pymysql.connect(host="127.0.0.1", port=port + 3, user="abc", password="abc", database="past0", autocommit=True).cursor()
+for security in ("definer", "invoker"):
+    mysql.execute(f"create function by_{security}() returns int reads sql data sql security {security} return (select count(*) from t)")
+db.execute("grant execute on function past0.by_invoker to guest1")
+time.sleep(0.5)
+moment = db.execute("select clock_timestamp()").fetchone()[0]
+time.sleep(0.5)
+for security in ("definer", "invoker"):
+    mysql.execute(f"create view {security}_calls as select by_{security}() as n")
+    db.execute(f"grant select on past0.{security}_calls to guest1")
+    with connect(port, "guest1") as guest:
+        assert refused(guest, f"table past0.{security}_calls") is None
+        guest.execute(f"set kunlog.as_of = '{moment}'")
+        assert refused(guest, f"table past0.{security}_calls") == "42501"
