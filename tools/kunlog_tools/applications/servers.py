@@ -2,6 +2,8 @@
 
 import json
 import time
+from contextlib import AbstractContextManager
+from functools import partial
 
 from kunlog_tools.bench.common import free_ports
 
@@ -46,16 +48,21 @@ def synapse(site: Site) -> None:
         expect([person["user_id"] for person in people], ["@user2:localhost"], "users found")
 
 
-def wagtail(site: Site) -> None:
-    """Editors publish pages, and a search finds them."""
+def wagtail_project(site: Site) -> list[object]:
+    """Creates Wagtail's sample project for the site's database. Returns the command that manages it."""
     programs = site.install("wagtail==8.1.1", "psycopg[binary]")
-    site.database()
     site.run(programs / "wagtail", "start", "blog", ".")
     database = {
         "ENGINE": "django.db.backends.postgresql", "NAME": site.name, "USER": "abc", "PASSWORD": "abc", "HOST": "127.0.0.1",
         "PORT": site.port}
     (site.folder / "blog/settings/local.py").write_text(f"DATABASES = {{'default': {database!r}}}\n")
-    manage = [programs / "python", "manage.py"]
+    return [programs / "python", "manage.py"]
+
+
+def wagtail(site: Site) -> None:
+    """Editors publish pages, and a search finds them."""
+    site.database()
+    manage = wagtail_project(site)
     site.run(*manage, "migrate")
     # Wagtail's tree leaves it to the application to add one child at a time.
     # Its search updates all entries whose title has the average length, so such pages could deadlock their editors.
@@ -118,51 +125,65 @@ with mlflow.start_run():
     expect(best, "3 2", "the best runs")
 
 
-def powerdns(site: Site) -> None:
-    """Signs a zone, answers with signatures, and proves with NSEC and NSEC3 that a name does not exist."""
-    server, backend = unpacked("pdns-server") / "usr", unpacked("pdns-backend-pgsql") / "usr"
-    site.database().psql((backend / "share/pdns-backend-pgsql/schema/schema.pgsql.sql").read_text())
-    port, web_port = free_ports(2)
-    options = {
-        "launch": "gpgsql", "module-dir": next(backend.glob("lib/*/pdns")), "socket-dir": site.folder, "gpgsql-dnssec": "yes",
-        "gpgsql-host": "127.0.0.1", "gpgsql-port": site.port, "gpgsql-dbname": site.name, "gpgsql-user": "abc",
-        "gpgsql-password": "abc", "local-address": "127.0.0.1", "local-port": port, "query-local-address": "127.0.0.1",
-        "webserver": "yes", "webserver-address": "127.0.0.1", "webserver-port": web_port, "disable-syslog": "yes",
-        # By default, it asks its makers' servers whether its version is secure.
-        "security-poll-suffix": ""}
-    (site.folder / "pdns.conf").write_text("".join(f"{name}={value}\n" for name, value in options.items()))
-    (site.folder / "zone").write_text(
-        "@ 60 SOA ns admin 1 60 60 600 60\n@ 60 NS ns\nns 60 A 127.0.0.1\napi 60 A 127.0.0.2\nwww 60 A 127.0.0.3\n")
-    utility = [server / "bin/pdnsutil", "--config-dir=."]
-    for zone in ("plain.test", "hashed.test"):
-        site.run(*utility, "load-zone", zone, "zone")
-        site.run(*utility, "secure-zone", zone)
-    site.run(*utility, "set-nsec3", "hashed.test", "1 0 0 -")
-    site.run(*utility, "rectify-all-zones")
-    site.run(*utility, "check-all-zones")
+class PowerDNS:
+    """A name server whose schema is in a new database."""
 
-    def records(name: str, question: str, kind: str) -> list[tuple[str, str]]:
+    def __init__(self, site: Site) -> None:
+        self.site, self.database = site, site.database()
+        self.programs = unpacked("pdns-server") / "usr"
+        backend = unpacked("pdns-backend-pgsql") / "usr"
+        self.database.psql((backend / "share/pdns-backend-pgsql/schema/schema.pgsql.sql").read_text())
+        self.port, self.web_port = free_ports(2)
+        options = {
+            "launch": "gpgsql", "module-dir": next(backend.glob("lib/*/pdns")), "socket-dir": site.folder, "gpgsql-dnssec": "yes",
+            "gpgsql-host": "127.0.0.1", "gpgsql-port": site.port, "gpgsql-dbname": site.name, "gpgsql-user": "abc",
+            "gpgsql-password": "abc", "local-address": "127.0.0.1", "local-port": self.port, "query-local-address": "127.0.0.1",
+            "webserver": "yes", "webserver-address": "127.0.0.1", "webserver-port": self.web_port, "disable-syslog": "yes",
+            # By default, it asks its makers' servers whether its version is secure.
+            "security-poll-suffix": ""}
+        (site.folder / "pdns.conf").write_text("".join(f"{name}={value}\n" for name, value in options.items()))
+        (site.folder / "zone").write_text(
+            "@ 60 SOA ns admin 1 60 60 600 60\n@ 60 NS ns\nns 60 A 127.0.0.1\napi 60 A 127.0.0.2\nwww 60 A 127.0.0.3\n")
+
+    def utility(self, *arguments: str) -> None:
+        self.site.run(self.programs / "bin/pdnsutil", "--config-dir=.", *arguments)
+
+    def serving(self) -> AbstractContextManager[None]:
+        return self.site.serving(f"http://127.0.0.1:{self.web_port}/metrics", self.programs / "sbin/pdns_server", "--config-dir=.")
+
+    def records(self, name: str, question: str, kind: str) -> list[tuple[str, str]]:
         """The owner and the first field of each record of this kind in the answer."""
         shown = ["+dnssec", "+tcp", "+noall", "+answer", "+authority"]
-        lines = [line.split() for line in site.run("dig", "@127.0.0.1", "-p", port, *shown, name, question).splitlines()]
+        lines = [line.split() for line in self.site.run("dig", "@127.0.0.1", "-p", self.port, *shown, name, question).splitlines()]
         return sorted((words[0], words[4]) for words in lines if words[3:4] == [kind])
 
-    with site.serving(f"http://127.0.0.1:{web_port}/metrics", server / "sbin/pdns_server", "--config-dir=."):
-        expect(records("www.plain.test", "A", "A"), [("www.plain.test.", "127.0.0.3")], "the address")
-        expect(records("www.plain.test", "A", "RRSIG"), [("www.plain.test.", "A")], "its signature")
+
+def powerdns(site: Site) -> None:
+    """Signs a zone, answers with signatures, and proves with NSEC and NSEC3 that a name does not exist."""
+    server = PowerDNS(site)
+    for zone in ("plain.test", "hashed.test"):
+        server.utility("load-zone", zone, "zone")
+        server.utility("secure-zone", zone)
+    server.utility("set-nsec3", "hashed.test", "1 0 0 -")
+    server.utility("rectify-all-zones")
+    server.utility("check-all-zones")
+    with server.serving():
+        expect(server.records("www.plain.test", "A", "A"), [("www.plain.test.", "127.0.0.3")], "the address")
+        expect(server.records("www.plain.test", "A", "RRSIG"), [("www.plain.test.", "A")], "its signature")
         gaps = [("ns.plain.test.", "www.plain.test."), ("plain.test.", "api.plain.test.")]
-        expect(records("shop.plain.test", "A", "NSEC"), gaps, "the names around a missing one")
-        expect(bool(records("shop.hashed.test", "A", "NSEC3")), True, "a denial by hashes")
-        expect(len(records("hashed.test", "AXFR", "NSEC3")), 4, "hashes in a transfer")
+        expect(server.records("shop.plain.test", "A", "NSEC"), gaps, "the names around a missing one")
+        expect(bool(server.records("shop.hashed.test", "A", "NSEC3")), True, "a denial by hashes")
+        expect(len(server.records("hashed.test", "AXFR", "NSEC3")), 4, "hashes in a transfer")
+
+
+def with_minion(site: Site, code: str) -> str:
+    """What the Perl code prints. Its `$minion` is the queue in the site's database."""
+    return site.run("perl", "-MMinion", "-E", f"my $minion = Minion->new(Pg => '{site.url()}'); {code}").strip()
 
 
 def minion(site: Site) -> None:
     """Workers share a queue, in which one job fails at first and one waits for all others."""
-    database = site.database()
-
-    def perl(code: str) -> str:
-        return site.run("perl", "-MMinion", "-E", f"my $minion = Minion->new(Pg => '{site.url()}'); {code}").strip()
-
+    database, perl = site.database(), partial(with_minion, site)
     perl("""
         my @ids = map { $minion->enqueue(square => [$_], {attempts => 2, priority => $_ % 3}) } 1 .. 20;
         $minion->enqueue(total => [], {parents => \\@ids, notes => {kind => 'sum'}})""")

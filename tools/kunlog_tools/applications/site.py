@@ -48,7 +48,7 @@ def request(url: str, body: object = None, token: str = "", method: str | None =
     message = urllib.request.Request(url, None if body is None else json.dumps(body).encode(), headers, method=method)
     try:
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(message, timeout=120) as answer:
-            return answer.read().decode() if answer.headers.get_content_type() == "text/plain" else json.load(answer)
+            return answer.read().decode() if answer.headers.get_content_maintype() == "text" else json.load(answer)
     except urllib.error.HTTPError as error:
         raise Failure(f"{url}: {error.code} {error.read()[:500]!r}") from None
 

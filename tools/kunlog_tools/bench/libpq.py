@@ -2,6 +2,7 @@
 
 import ctypes
 import ctypes.util
+import time
 
 from .common import Failure
 
@@ -15,6 +16,10 @@ def _load():
             ("PQprepare", ctypes.c_void_p, [ctypes.c_void_p, ctypes.c_char_p, ctypes.c_char_p, ctypes.c_int, ctypes.c_void_p]),
             ("PQexecPrepared", ctypes.c_void_p,
              [ctypes.c_void_p, ctypes.c_char_p, ctypes.c_int, *[ctypes.c_void_p] * 3, ctypes.c_int]),
+            ("PQexecParams", ctypes.c_void_p,
+             [ctypes.c_void_p, ctypes.c_char_p, ctypes.c_int, *[ctypes.c_void_p] * 4, ctypes.c_int]),
+            ("PQcmdStatus", ctypes.c_char_p, [ctypes.c_void_p]),
+            ("PQgetisnull", ctypes.c_int, [ctypes.c_void_p, ctypes.c_int, ctypes.c_int]),
             ("PQresultStatus", ctypes.c_int, [ctypes.c_void_p]), ("PQntuples", ctypes.c_int, [ctypes.c_void_p]),
             ("PQnfields", ctypes.c_int, [ctypes.c_void_p]),
             ("PQgetvalue", ctypes.c_char_p, [ctypes.c_void_p, ctypes.c_int, ctypes.c_int]),
@@ -47,21 +52,37 @@ class Connection:
 
     def execute_prepared(self, sql, values):
         """The same with parameters as text. The first call prepares the statement."""
+        return self.rows(sql, self.send(sql, values, is_prepared=True))
+
+    def send(self, sql, values, is_prepared):
+        """libpq's result. Without a list of values, the statement goes by the simple protocol."""
+        if values is None:
+            return self.library.PQexec(self.handle, sql.encode())
+        texts = (ctypes.c_char_p * len(values))(*(None if value is None else value.encode() for value in values))
+        if not is_prepared:
+            return self.library.PQexecParams(self.handle, sql.encode(), len(values), None, texts, None, None, 0)
         if sql not in self.prepared:
             name = f"P_{len(self.prepared)}".encode()
             self.rows(sql, self.library.PQprepare(self.handle, name, sql.encode(), 0, None))
             self.prepared[sql] = name
-        texts = (ctypes.c_char_p * len(values))(*(value.encode() for value in values))
-        return self.rows(sql, self.library.PQexecPrepared(self.handle, self.prepared[sql], len(values), texts, None, None, 0))
+        return self.library.PQexecPrepared(self.handle, self.prepared[sql], len(values), texts, None, None, 0)
 
-    def rows(self, sql, result):
+    def timed(self, sql, values, is_prepared):
+        """The milliseconds until the whole answer has arrived, its command tag, and its rows with None for NULL."""
+        began = time.perf_counter()
+        result = self.send(sql, values, is_prepared)
+        milliseconds = (time.perf_counter() - began) * 1000
+        return milliseconds, (self.library.PQcmdStatus(result) or b"").decode(), self.rows(sql, result, null=None)
+
+    def rows(self, sql, result, null=""):
         try:
-            # Commands and rows are what is expected of a statement; all else is an error.
-            if self.library.PQresultStatus(result) not in (1, 2):
+            # An empty query, a command and rows are what is expected; all else is an error.
+            if self.library.PQresultStatus(result) not in (0, 1, 2):
                 raise Failure(f"{sql}: {self.message()}")
             columns = range(self.library.PQnfields(result))
             return [
-                [self.library.PQgetvalue(result, row, column).decode() for column in columns]
+                [self.library.PQgetvalue(result, row, column).decode()
+                 or (null if self.library.PQgetisnull(result, row, column) else "") for column in columns]
                 for row in range(self.library.PQntuples(result))]
         finally:
             self.library.PQclear(result)
