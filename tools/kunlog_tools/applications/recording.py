@@ -14,6 +14,8 @@ from .site import Site
 
 # The settings that a PostgreSQL needs for recording.
 LOGGING = ("logging_collector=on", "log_destination=jsonlog", "log_rotation_size=0", "log_rotation_age=0")
+# A replay takes so many values from a sequence before a step uses it.
+SEQUENCE_WARM_UP = 32
 MARKER = "SELECT 'the next step'"
 STRING = r"'(?:[^']|'')*'"
 PARAMETER = re.compile(rf"\$\d+ = (NULL|{STRING})")
@@ -75,8 +77,7 @@ class Recorder:
         if not self.log:
             raise Failure(f"to record statements, PostgreSQL needs these settings: {', '.join(LOGGING)}")
         self.connection.execute("VACUUM ANALYZE")
-        # A sequence that was never used has no last value.
-        self.connection.execute("SELECT nextval(oid) FROM pg_class WHERE relkind = 'S'")
+        self.connection.execute(f"SELECT nextval(oid) FROM pg_class, generate_series(1, {SEQUENCE_WARM_UP}) WHERE relkind = 'S'")
         run(["pg_dump", "--no-owner", "--file", str(self.recording.dump)], env=self.database.environment())
         ((self.log_offset,),) = self.connection.execute(f"SELECT size FROM pg_stat_file('{self.log}')")
         self.connection.execute(f"ALTER DATABASE {self.database.database} SET log_statement = 'all'")

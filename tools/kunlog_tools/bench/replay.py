@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from kunlog_tools.applications.large_sites import APPLICATIONS
-from kunlog_tools.applications.recording import LOGGING, STRING, Recorder, Recording, Statement, Step
+from kunlog_tools.applications.recording import LOGGING, SEQUENCE_WARM_UP, STRING, Recorder, Recording, Statement, Step
 from kunlog_tools.applications.site import Site
 from kunlog_tools.cluster import quick_start
 
@@ -178,9 +178,11 @@ def shape(sql: str) -> str:
 def play(step: Step, statements: list[Statement], connection: Connection) -> list[Answer]:
     """Runs the statements, in a transaction that is rolled back if the step writes. An error ends that transaction early."""
     for sequence, value in step.sequences.items():
-        # After setval, the first nextval costs Kunlog a reservation, which the application would seldom pay.
-        connection.execute(f"SELECT setval('{sequence}', {value}, false)")
-        connection.execute(f"SELECT nextval('{sequence}')")
+        # After setval, Kunlog reserves 1, 2, 4, … values at a time. The step must not pay for these first reservations.
+        calls = min(int(value), SEQUENCE_WARM_UP)
+        connection.execute(f"SELECT setval('{sequence}', {int(value) - calls + 1}, false)")
+        for _ in range(calls):
+            connection.execute(f"SELECT nextval('{sequence}')")
     if step.writes:
         connection.execute("BEGIN")
     answers = []
