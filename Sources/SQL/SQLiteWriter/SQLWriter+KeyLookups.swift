@@ -19,7 +19,9 @@ extension SQLWriter {
     let (conjuncts, outer) = (conditions.flatMap(\.conjuncts), replacements)
     defer { replacements = outer }
     let found = given.map { [$0] } ?? paths?.keyTablePaths(for: conjuncts, self) ?? []
-    var text: SQLText = found.contains(where: \.tests.isEmpty) ? "" : try implied(by: conjuncts)
+    // SQLite would prefer an implied range to a lookup. But a join may have no other index.
+    let hasLookup = found.contains(where: \.tests.isEmpty)
+    var text = try implied(by: conjuncts.filter { !hasLookup || $0.relations.count > 1 })
     for path in found {
       text += try onlyIf(path.tests) { (writer) throws(SQLError) in try writer.lookup(path) }
     }

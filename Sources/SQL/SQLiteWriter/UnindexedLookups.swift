@@ -133,7 +133,12 @@ package struct UnindexedLookups {
     if known.contains(where: { table.isSearched(by: $0.expression) }) { return true }
     let conditions = ConditionAnalysis(relation: relation, rangeTable: rangeTable).conditions(of: conjuncts)
     let given = fixedColumns(relation, keys).union(conditions.filter { !$0.isImplied }.compactMap(\.listedColumn))
-    return known.contains { !table.indexes(searchedBy: $0.expression, beside: given).isEmpty }
+    let implied = conditions.filter {
+      $0.isImplied && $0.isSearchable && $0.fixedColumn != nil && !$0.needs.isEmpty && $0.needs.isSubset(of: seen)
+    }
+    return (known.map(\.expression) + implied.map(\.key)).contains {
+      !table.indexes(searchedBy: $0, beside: given).isEmpty
+    }
   }
 
   /// Whether SQLite finds rows by this column, whether it merges the subqueries on its way or stores them.

@@ -153,3 +153,11 @@ SELECT reads_few('SELECT editor FROM page p LEFT JOIN edit e ON kind IN (0, 1) A
 --> [reads_few bool]
 --> t
 SELECT reads_few('SELECT made FROM edit e JOIN page p ON name = p.id::varchar(50) WHERE editor = 7');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT made FROM edit e LEFT JOIN page p ON name = p.id::text WHERE editor = 7');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT (SELECT made FROM page p WHERE name = p.id::text) FROM edit e WHERE editor = 7');
+--> [reads_few bool]
+--> t
