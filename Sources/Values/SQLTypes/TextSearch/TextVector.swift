@@ -97,13 +97,6 @@ package struct TextVector: Sendable, Equatable {
     }
     bytes.append(0x27)
   }
-
-  /// `||`: the other's positions follow this one's.
-  package func appending(_ other: TextVector) -> TextVector {
-    let last = entries.compactMap(\.positions.last?.place).max() ?? 0
-    return TextVector(
-      entries + other.entries.map { Entry($0.word, $0.positions.map { Position($0.place + last, weight: $0.weight) }) })
-  }
 }
 
 extension ByteScanner {
