@@ -46,6 +46,8 @@ SELECT condition, a.* FROM (VALUES
   ($$id = 7.0$$),
   ($$id = 7::float8$$),
   ($$id = 3 + 4$$),
+  ($$id::text = '7'$$),
+  ($$id::text = '99999999999'$$),
   ($$id IN (VALUES (7))$$),
   ($$(id, n) IN (VALUES (7, 1), (7, 2))$$),
   ($$id IS NOT DISTINCT FROM 7$$),
@@ -68,6 +70,8 @@ SELECT condition, a.* FROM (VALUES
 --> id = coalesce(NULL::int, id) | 4 of 4 | 12
 --> id IN (VALUES (7)) | 1 of 4 | 1
 --> id IS NOT DISTINCT FROM 7 | 1 of 4 | 1
+--> id::text = '7' | 1 of 4 | 1
+--> id::text = '99999999999' | 1 of 4 | 0
 SELECT condition, a.* FROM (VALUES
   ($$name LIKE 'b%'$$),
   ($$name LIKE 'a%'$$),
@@ -133,13 +137,17 @@ CREATE FUNCTION tenant() RETURNS int STABLE LANGUAGE plpgsql AS $$
 SELECT condition, a.* FROM (VALUES
   ($$id = current_setting('app.tenant')::int$$),
   ($$id = tenant()$$),
+  ($$id = (SELECT n)$$),
+  ($$id = (SELECT (SELECT max(id) FROM hashed))$$),
   ($$id = (SELECT current_setting('app.tenant')::int)$$),
   ($$id IN (7, current_setting('app.tenant')::int)$$),
   ($$id = ANY (string_to_array(current_setting('app.tenants'), ',')::int[])$$),
   ($$id = current_setting('app.missing', true)::int$$),
   ($$id = current_setting('app.tenant')::int AND set_config('app.other', '', true) = ''$$)) v (condition), asked('hashed', condition) a;
 --> [condition text | partitions text | total int8]
---> id = (SELECT current_setting('app.tenant')::int) | 4 of 4 | 1
+--> id = (SELECT (SELECT max(id) FROM hashed)) | 4 of 4 | 1
+--> id = (SELECT current_setting('app.tenant')::int) | 1 of 4 | 1
+--> id = (SELECT n) | 4 of 4 | 1
 --> id = ANY (string_to_array(current_setting('app.tenants'), ',')::int[]) | 1 of 4 | 1
 --> id = current_setting('app.missing', true)::int | 0 of 4 | 0
 --> id = current_setting('app.tenant')::int AND set_config('app.other', '', true) = '' | 4 of 4 | 1

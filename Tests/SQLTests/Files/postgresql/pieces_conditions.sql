@@ -157,6 +157,29 @@ EXECUTE mark ('c5');
 --> UPDATE 1
 EXECUTE mark (NULL);
 --> UPDATE 16
+UPDATE item SET serial = serial + 0 WHERE a = 2 AND b > (SELECT 0) RETURNING id;
+--> [id int4]
+--> 5
+--> UPDATE 1
+SELECT id FROM item WHERE a = 2 AND b < (SELECT 1) FOR UPDATE;
+--> [id int4]
+--> 4
+SELECT id FROM item WHERE id = (SELECT a * 2) AND code = (SELECT 'c' || id) AND a = (SELECT (SELECT max(a) FROM item));
+--> [id int4]
+--> 12
+UPDATE item SET b = b WHERE code = (SELECT (SELECT max(code) FROM item)) OR code = (SELECT 'c1' WHERE false) RETURNING id;
+--> [id int4]
+--> 8
+--> UPDATE 1
+SELECT id FROM item WHERE id::text = '99999999999' OR id::text = '7' OR id::text = '-1' OR id::text = '08' OR id::text = 'x';
+--> [id int4]
+--> -1
+--> 7
+SELECT id FROM item WHERE serial::text IN ('9007199254740993', '99999999999999999999');
+--> [id int4]
+--> 3
+SELECT id FROM item WHERE serial::text = '99999999999999999999';
+--> [id int4]
 DELETE FROM item WHERE (id, b) IN (VALUES (10, 0), (11, 0)) RETURNING id;
 --> [id int4]
 --> 10

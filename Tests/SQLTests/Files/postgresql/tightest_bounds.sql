@@ -71,8 +71,13 @@ SELECT n.id FROM node n LEFT JOIN node o ON o.id = n.id + 3 WHERE concat(o.path,
 SELECT n.id FROM node n LEFT JOIN node o ON o.id = n.id + 3 WHERE NOT o.words || n.words @@ 'z';
 --> [id int4]
 --> 1
-SELECT n.id, v FROM node n JOIN (VALUES ($$1$$), ($$01$$), ($$2x$$), ($$3$$), (NULL)) t (v) ON v = n.id::varchar(50);
-SELECT id FROM node WHERE id::text = $$2$$ OR id::text = $$ 3$$;
+SELECT n.id, v FROM node n JOIN (VALUES ('1'), ('01'), ('2x'), ('3'), (NULL)) t (v) ON v = n.id::varchar(50);
+--> [id int4 | v text]
+--> 1 | 1
+--> 3 | 3
+SELECT id FROM node WHERE id::text = '2' OR id::text = ' 3';
+--> [id int4]
+--> 2
 SELECT a.id, b.id, a.words || b.words FROM node a, node b;
 --> [id int4 | id int4 | ?column? type 3614]
 --> 1 | 1 | 'a':1A,3A 'b':2,4
