@@ -418,7 +418,7 @@ EXPLAIN (COSTS off) SELECT (SELECT sum(price) FROM invoice_line l JOIN invoice i
   WHERE i.tenant = a.id AND buyer = a.id + 6) FROM author a WHERE a.id = 1;
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT (SELECT pg_sum_int(r1.\"price\") AS c1 FROM \"t10\" AS r2 CROSS JOIN \"t11\" AS r1 WHERE (r1.\"tenant\" = r2.\"tenant\") AND (r1.\"invoice\" = r2.\"id\") AND (r2.\"tenant\" = r0.\"id\") AND (r2.\"buyer\" = pg_int4_add(r0.\"id\", ?1)) AND (r1.\"tenant\" = r0.\"id\")) AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?2)"
+--> "  Remote SQL: SELECT (SELECT pg_sum_int(r1.\"price\") AS c1 FROM \"t10\" AS r2 CROSS JOIN \"t11\" AS r1 WHERE (r1.\"tenant\" = r2.\"tenant\") AND (r1.\"invoice\" = r2.\"id\") AND (r2.\"tenant\" = r0.\"id\") AND (r1.\"tenant\" = r0.\"id\") AND (r2.\"buyer\" = pg_int4_add(r0.\"id\", ?1))) AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?2)"
 --> "  ->  Index Scan using author_pkey on author"
 --> "        Index Cond: (id=?)"
 --> "  ->  Index Only Scan using invoice_tenant_buyer_id_idx on invoice"
