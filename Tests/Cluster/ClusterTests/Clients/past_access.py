@@ -95,7 +95,8 @@ for number, (before, after, query, expected) in enumerate(CASES):
 # A view of MySQL's dialect calls functions as its definer, so a new one must not open the past.
 mysql = pymysql.connect(host="127.0.0.1", port=port + 3, user="abc", password="abc", database="past0", autocommit=True).cursor()
 for security in ("definer", "invoker"):
-    mysql.execute(f"create function by_{security}() returns int reads sql data sql security {security} return (select count(*) from t)")
+    head = f"create function by_{security}() returns int reads sql data sql security {security}"
+    mysql.execute(f"{head} return (select count(*) from t)")
 db.execute("grant execute on function past0.by_invoker to guest1")
 time.sleep(0.5)
 moment = db.execute("select clock_timestamp()").fetchone()[0]
