@@ -26,6 +26,7 @@ package struct Optimizer {
   /// an outer query before any of them sees its subqueries.
   private static let list: [(rule: any RewriteRule.Type, stages: [Stage])] = [
     (TrimColumns.self, [.everyPlan]),
+    (DropSelfJoins.self, [.everyPlan]),
     (FactorOr.self, [.everyPlan]),
     (CompareDates.self, [.everyPlan]),
     (ReduceOuterJoins.self, [.everyPlan]),
@@ -44,6 +45,7 @@ package struct Optimizer {
     (StoreRowCounts.self, [.distributed]),
     (LimitBranches.self, [.distributed]),
     (CompleteOrder.self, [.distributed]),
+    (LimitJoins.self, [.distributed]),
     (JoinSubqueries.self, [.oneShard, .beforeCutting]),
 
     (PushSubqueries.self, [.cutting]),

@@ -59,6 +59,8 @@ package struct ConditionAnalysis {
     where key.type.composite == nil && (key.type.sqliteKeyFunction == nil || !needsIndex):
       return own(key, isNegated ? .notNull : .null, [], condition)
     case .column(_, _, .bool): return truth(of: condition, is: true)
+    case .not(.isNull(let key, let isNegated)) where key.type.composite == nil:
+      return implied(by: .isNull(key, isNegated: !isNegated))
     case .not(let value), .booleanTest(let value, .isFalse): return truth(of: value, is: false)
     case .booleanTest(let value, .isTrue): return implied(by: value)
     case .caseWhen(let branches, let otherwise, _): return cases(branches, otherwise)
@@ -256,15 +258,20 @@ package struct ConditionAnalysis {
 
   // MARK: OR
 
+  /// Divides an optional filter, such as `$1 IS NULL OR name = $1`, into the filter and the test under which it applies.
+  /// Other conditions stay as they are.
+  func requiring(_ condition: TypedExpression) -> (filter: TypedExpression, tests: [TypedExpression]) {
+    guard case .or = condition, case let all = condition.disjuncts, case let constants = all.filter(isConstant),
+      (1..<all.count).contains(constants.count), !condition.isVolatile(rangeTable)
+    else { return (condition, []) }
+    let branches = all.filter { !isConstant($0) }
+    return (branches.count == 1 ? branches[0] : .or(branches), [.booleanTest(.or(constants), .isNotTrue)])
+  }
+
   private func alternatives(_ condition: TypedExpression) -> [KeyCondition] {
-    let all = condition.disjuncts
-    let (constants, branches) = (all.filter(isConstant), all.filter { !isConstant($0) })
-    // An optional filter: `$1 IS NULL OR name = $1`.
-    if !constants.isEmpty {
-      let test = TypedExpression.booleanTest(.or(constants), .isNotTrue)
-      return implied(by: branches.count == 1 ? branches[0] : .or(branches), if: [test])
-    }
-    if let list = list(branches, condition) { return [list] }
+    let (filter, tests) = requiring(condition)
+    if !tests.isEmpty { return implied(by: filter, if: tests) }
+    if let list = list(condition.disjuncts, condition) { return [list] }
     return RowBound(condition, self).map { [$0.condition] } ?? []
   }
 

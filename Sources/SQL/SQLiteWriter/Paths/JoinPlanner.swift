@@ -15,7 +15,7 @@ final class JoinPlanner {
   private static let cheapCost = 2000.0
   /// Probes that cost as much as their plans stop here, or at a quarter of a scan if that is more.
   private static let leastProbeLimit = 20_000.0
-  /// IN becomes EXISTS only if a value has at most this many rows, all of which EXISTS may read for each outer row.
+  /// EXISTS may read all rows of a value for each outer row. With more of them, IN becomes EXISTS only for a few known rows.
   private static let greatestFanOut = 100.0
 
   private let planner: PathPlanner
@@ -250,7 +250,12 @@ final class JoinPlanner {
       guard let semiJoin = condition.semiJoin, let existence = semiJoin.asExistence,
         let inner = planner.paths(
           of: semiJoin.relation, where: semiJoin.conjuncts + semiJoin.pairs.map(\.condition), writer),
-        let lookup = Self.lookup(among: inner.paths(before: [])), lookup.rows <= Self.greatestFanOut
+        let lookup = Self.lookup(among: inner.paths(before: []))
+      else { continue }
+      let hasFewOuterRows = start.isUnique && condition.key.relations == [start.relation]
+      guard
+        lookup.rows <= Self.greatestFanOut
+          || hasFewOuterRows && start.rows * lookup.rows < innerPath(of: semiJoin)?.rows ?? 0
       else { continue }
       replaced[join.conjuncts[condition.source]] = existence
     }

@@ -16,10 +16,11 @@ extension TablePaths {
     let certain = covering.filter(\.tests.isEmpty).map(\.part).sorted { $0.condition != nil && $1.condition == nil }
     func path(_ place: Int, _ parts: [TableIndexes.Keys], _ tests: [TypedExpression]) -> AccessPath? {
       let keys = KeyTableAnalysis(relation: table.relation, rangeTable: analysis.rangeTable, parts: parts)
-      guard let searches = keys.searches(for: conjuncts[place]) else { return nil }
+      let (filter, own) = analysis.requiring(conjuncts[place])
+      guard let searches = keys.searches(for: filter) else { return nil }
       var path = AccessPath(table)
       let needs = Set(searches.flatMap { $0.wanted.freeRelations(analysis.rangeTable) })
-      (path.rowKeys, path.tests, path.sources) = (.keyTable(conjuncts[place], searches, needs: needs), tests, [place])
+      (path.rowKeys, path.tests, path.sources) = (.keyTable(filter, searches, needs: needs), tests + own, [place])
       (path.rows, path.rowCost) = (max(2, path.rows * joinedShare), AccessPath.lookupCost + AccessPath.sortCost)
       return needs.isEmpty || table.estimates.rows >= fewRows ? path : nil
     }

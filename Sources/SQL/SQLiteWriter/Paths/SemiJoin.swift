@@ -1,8 +1,9 @@
+import Metadata
 import SQLTypes
 
 /// EXISTS or IN over one table, which equalities tie to the outer row. Either table can be read first: SQLite runs IN once and
 /// searches the outer table by its values, and runs EXISTS for each outer row.
-struct SemiJoin {
+package struct SemiJoin {
   struct Pair {
     /// A column of the outer table, and one of the subquery's.
     var key: TypedExpression
@@ -13,15 +14,17 @@ struct SemiJoin {
   }
 
   /// The subquery's table, and the conditions that name no other one.
-  let relation: Int
+  package let relation: Int
   let conjuncts: [TypedExpression]
   let pairs: [Pair]
+  /// Whether the subquery is true exactly if a row meets `conjuncts` and `pairs`.
+  private let isExact: Bool
   /// An IN that is true wherever the subquery is.
   let asMembership: TypedExpression
   /// For IN: the EXISTS that is true for the same rows.
   let asExistence: TypedExpression?
 
-  init?(_ subquery: TypedSubquery, of outer: Int, _ rangeTable: RangeTable) {
+  package init?(_ subquery: TypedSubquery, of outer: Int, _ rangeTable: RangeTable) {
     let query = subquery.query
     guard case .select(let select) = query.body, select.from.count == 1, case .relation(let id) = select.from[0],
       id != outer, case .table = rangeTable[id].source, !select.isGrouped, !select.hasWindows,
@@ -47,14 +50,29 @@ struct SemiJoin {
       let rows = Query(Select(targets: found.map(\.column), from: select.from, condition: .all(conjuncts)))
       let kind = TypedSubquery.Kind.compare(found.map(\.key), found.map(\.equality), isAll: false)
       (pairs, asMembership, asExistence) = (found, .subquery(TypedSubquery(kind: kind, query: rows)), nil)
+      let hasRoom = if case .integer(1...)? = query.limit?.literal { true } else { query.limit == nil }
+      isExact = hasRoom && conjuncts.count + found.count == all.count
     case .compare(let keys, let operators, isAll: false) where query.limit == nil && conjuncts.count == all.count:
       let found = keys.indices.compactMap { pair(keys[$0], select.targets[$0], operators[$0]) }
       guard found.count == keys.count else { return nil }
       let rows = Select(
         targets: [found[0].column], from: select.from, condition: .all(all + found.map(\.condition)))
-      (pairs, asMembership) = (found, .subquery(subquery))
+      (pairs, asMembership, isExact) = (found, .subquery(subquery), true)
       asExistence = .subquery(TypedSubquery(kind: .exists, query: Query(rows)))
     default: return nil
     }
+  }
+
+  /// What the subquery demands of its row; nil unless a unique key makes that the outer row.
+  package func conditionsOfSameRow(as outer: Int, _ rangeTable: RangeTable, _ image: Image) -> [TypedExpression]? {
+    guard isExact, case .table(let table) = rangeTable[relation].source,
+      case .table(let other) = rangeTable[outer].source, table.id == other.id,
+      rangeTable[relation].columns == rangeTable[outer].columns
+    else { return nil }
+    let (own, outers) = (TableEstimates(table, relation, image), TableEstimates(table, outer, image))
+    let keys = pairs.compactMap { own.column($0.column) }
+    guard keys == pairs.compactMap({ outers.column($0.key) }), own.hasUniqueKey(within: Set(keys)) else { return nil }
+    let nullable = zip(pairs, keys).filter { !rangeTable[relation].columns[$1].isNotNull }
+    return nullable.map { pair, _ in .isNull(pair.column, isNegated: true) } + conjuncts
   }
 }

@@ -204,11 +204,12 @@ package struct TablePaths {
     guard table.rowColumns != nil else { return [] }
     return conjuncts.enumerated().flatMap { place, conjunct -> [AccessPath] in
       guard case .or = conjunct, !indexedConditions.contains(where: { $0.source == place }),
-        let branches = union(conjunct, before: unknown)
+        case let (filter, tests) = analysis.requiring(conjunct), case .or = filter,
+        let branches = union(filter, before: unknown)
       else { return keyTablePaths.filter { $0.sources == [place] && $0.neededRelations.isDisjoint(with: unknown) } }
       var path = AccessPath(table)
       (path.sources, path.rowCost) = ([place], AccessPath.lookupCost + AccessPath.sortCost)
-      (path.rowKeys, path.tests) = (.union(branches), branches.flatMap(\.tests).withoutRepeats)
+      (path.rowKeys, path.tests) = (.union(branches), (tests + branches.flatMap(\.tests)).withoutRepeats)
       path.rows = branches.map(\.rows).reduce(0, +)
       return [path]
     }

@@ -131,7 +131,6 @@ SELECT steps('SELECT made FROM page WHERE id IN (SELECT id FROM page) AND id IN 
 --> [steps text]
 --> Rows Read: 10
 --> Rows Read: 10
---> Rows Read: 10
 -- The subquery runs for the five rows of the result.
 SELECT steps('SELECT (SELECT max(editor) FROM edit WHERE page = p.id) FROM page p WHERE id < 1000 ORDER BY made DESC LIMIT 5', 'Rows Read: \d+');
 --> [steps text]
@@ -159,5 +158,45 @@ SELECT reads_few('SELECT made FROM edit e LEFT JOIN page p ON name = p.id::text 
 --> [reads_few bool]
 --> t
 SELECT reads_few('SELECT (SELECT made FROM page p WHERE name = p.id::text) FROM edit e WHERE editor = 7');
+--> [reads_few bool]
+--> t
+CREATE TABLE job (id int PRIMARY KEY, owner int, kind int, approved int, notes jsonb) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE INDEX ON job (owner);
+--> CREATE INDEX
+CREATE INDEX ON job (approved);
+--> CREATE INDEX
+CREATE INDEX ON job USING gin (notes);
+--> CREATE INDEX
+INSERT INTO job SELECT g, g % 5, g % 3, CASE WHEN g % 500 = 0 THEN g END, jsonb_build_object('t' || g % 300, 1) FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
+ANALYZE job;
+--> ANALYZE
+SELECT reads_few('SELECT sum(kind) FROM job WHERE NOT (approved IS NULL)');
+--> [reads_few bool]
+--> t
+SELECT reads_few($$SELECT sum(kind) FROM job WHERE notes ? ANY ('{t7,t8}')$$);
+--> [reads_few bool]
+--> t
+SELECT reads_few($$SELECT sum(kind) FROM job WHERE notes @> ANY (ARRAY['{"t7": 1}'::jsonb, '{"t8": 1}'])$$);
+--> [reads_few bool]
+--> t
+PREPARE tagged(text[]) AS SELECT sum(kind) FROM job WHERE notes ? ANY ($1) OR $1 IS NULL;
+--> PREPARE
+SELECT reads_few($$EXECUTE tagged('{t7}')$$);
+--> [reads_few bool]
+--> t
+PREPARE either(int) AS SELECT sum(kind) FROM job WHERE id = $1 OR approved = $1 OR $1 IS NULL;
+--> PREPARE
+SELECT reads_few('EXECUTE either(500)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT name FROM member WHERE id IN (3) AND id IN (SELECT DISTINCT owner FROM job WHERE kind = 1)');
+--> [reads_few bool]
+--> t
+SELECT reads_few($$SELECT made FROM page WHERE id IN (SELECT id FROM page) AND id IN (SELECT id FROM page WHERE path LIKE 'r0001%')$$);
+--> [reads_few bool]
+--> t
+SELECT reads_few($$SELECT made, EXISTS (SELECT FROM line WHERE sale = p.id) FROM page p WHERE path LIKE 'r%' AND id IN (SELECT page FROM edit WHERE editor = 7) ORDER BY made DESC LIMIT 5$$);
 --> [reads_few bool]
 --> t
