@@ -229,7 +229,8 @@ def measure(step: Step, kunlog: Connection, peer: Connection, rounds: int) -> It
 def difference(found: Answer, expected: tuple[Answer, ...]) -> str:
     """Empty if Kunlog's answer is PostgreSQL's, in the columns that are the same in all of PostgreSQL's runs.
 
-    The order of rows does not count, because applications sort by keys that tie."""
+    The order of rows does not count, because applications sort by keys that tie. Nor does that of a list of numbers, which they
+    collect without ORDER BY."""
     if found.error:
         return found.error
     tags = {answer.tag for answer in expected}
@@ -239,12 +240,16 @@ def difference(found: Answer, expected: tuple[Answer, ...]) -> str:
         return f"{found.tag} instead of {expected[0].tag}"
 
     def values(answer: Answer, columns: list[int]) -> list[str]:
-        return sorted(repr([row[column] for column in columns]) for row in answer.rows)
+        return sorted(repr([unordered(row[column]) for column in columns]) for row in answer.rows)
 
     width = len(expected[0].rows[0]) if expected[0].rows else 0
     stable = [column for column in range(width) if all(values(run, [column]) == values(expected[0], [column]) for run in expected)]
     pairs = zip(values(found, stable), values(expected[0], stable))
     return next((f"the row {ours[:300]} instead of {theirs[:300]}" for ours, theirs in pairs if ours != theirs), "")
+
+
+def unordered(value: str | None) -> str | list[str] | None:
+    return sorted(value[1:-1].split(",")) if value and re.fullmatch(r"\{[\d,]+\}", value) else value
 
 
 def plan(result: Result, connection: Connection) -> str:

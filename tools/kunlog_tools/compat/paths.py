@@ -196,6 +196,8 @@ class Paths:
                 f"SELECT DISTINCT t.owner FROM {source} WHERE {where} ORDER BY t.owner DESC {page}"),
             f"SELECT t.owner, count(*) FROM {source} WHERE {where} GROUP BY t.owner ORDER BY t.owner {page}",
             f"SELECT t.id, u.id FROM {join} AND {self.condition('u')} WHERE {where} {order}, u.id {page}",
+            f"SELECT t.id, u.id, (SELECT count(*) FROM {pick(list(TABLES))} c WHERE c.owner = u.id) FROM {join} WHERE {where}"
+            f" {order}, u.id {page}",
             f"SELECT count(*), sum(t.id), sum(u.id) FROM {join} WHERE {where} AND {self.condition('u')}",
             f"SELECT t.id, u.id, v.id FROM {join} {third} AND {self.condition('v')} WHERE {where} {order}, u.id, v.id {page}",
             f"SELECT count(*), sum(t.id), sum(u.id), sum(v.id) FROM {join} {third} WHERE {where} AND {self.condition('v')}",
@@ -240,11 +242,11 @@ class Paths:
         return f"{pick([either, bounded, row])} ORDER BY {', '.join(f't.{key}{direction}' for key in keys)}"
 
     def conditions(self, alias: str, other: str = "") -> str:
-        """Up to three, of which one may be a subquery of the other table."""
+        """Up to three, of which one may be a subquery, mostly of the other table."""
         parts = [self.condition(alias) for _ in range(self.chance.choice([1, 1, 2, 2, 3]))]
         if other and self.chance.random() < 0.3:
-            own, theirs = self.chance.choice([("id", "owner"), ("owner", "id"), ("owner", "owner")])
-            source = self.source(other, "s")
+            own, theirs = self.chance.choice([("id", "owner"), ("owner", "id"), ("owner", "owner"), ("id", "id")])
+            source = self.source(self.chance.choice(list(TABLES)) if own == theirs else other, "s")
             parts[0] = self.chance.choice([
                 f"{alias}.{own} IN (SELECT s.{theirs} FROM {source} WHERE {self.condition('s')})",
                 f"({alias}.state, {alias}.{own}) IN (SELECT s.state, s.{theirs} FROM {source})",
@@ -273,7 +275,7 @@ class Paths:
             f"#.owner {sign} {owner}", f"{owner} {sign} #.owner", f"#.id {sign} {self.number(600)}", f"#.price {sign} {price}",
             f"#.state = {state}", f"#.state IN ({state}, {value('text', 'new', 'open')})",
             pick(["#.flag", "(NOT #.flag)", "#.flag IS TRUE", "#.flag IS FALSE", f"#.flag = {flag}"]),
-            f"#.{pick(['owner', 'day', 'price', 'name', 'flag'])} IS {pick(['', 'NOT '])}NULL",
+            f"({pick(['', 'NOT '])}(#.{pick(['owner', 'day', 'price', 'name', 'flag'])} IS {pick(['', 'NOT '])}NULL))",
             f"#.owner {self.either('IS NOT DISTINCT FROM', '<=>')} {owner}",
             f"{pick(['#.name', '#.nick', 'lower(#.name)'])} LIKE {pattern}",
             f"#.name {sign} {name}", f"#.nick {sign} {nick}", f"#.code {sign} {value('bpchar', '7', '7 ', '07')}",
@@ -282,7 +284,7 @@ class Paths:
             f"(#.owner = {owner} OR #.owner = {self.number(47)})",
             f"(#.owner, #.price) {bound}{pick(['', '='])} ({owner}, {price})",
             f"(#.price {bound} {price} OR #.price = {pick([price, value('numeric', 20)])} AND #.id {sign} {self.number(600)})",
-            "(… OR …)", "CASE WHEN … THEN #.id % 2 = 0 END"]
+            "(… OR …)", f"(… OR {state} IS NULL)", "CASE WHEN … THEN #.id % 2 = 0 END"]
         postgresql = [
             f"#.owner = ANY ({value('int[]', '{1,2}', '{7,NULL,40}', '{}')})",
             "#.name ~ " + value("text", "^ab1", "^ab1?2", "^a%", "^ab|^Ab", "b12", "^b\\*/", "^.b1+", "^ab[1-3]", "ab1*2"),
@@ -290,6 +292,7 @@ class Paths:
             f"#.span {sign} {value('interval', '2 days', '36 hours')}",
             f"#.ip {pick(['<<', '<<='])} {value('inet', '10.0.1.0/24', '10.0.0.77/28', '::/0', '0.0.0.0/0')}",
             f"#.tags {pick(['@>', '&&'])} {value('int[]', '{0}', '{12}', '{1,13}', '{}')}",
+            f"#.name LIKE ANY (ARRAY[{pattern}, {name}])", f"#.data ? ANY ({value('text[]', '{k}', '{x,NULL}', '{}')})",
             "#.data @> " + value("jsonb", '{"k": "v7"}', '{"n": 1}', "{}"),
             f"#.data {pick(['@?', '@@'])} " + value(
                 "jsonpath", '$.k ? (@ == "v7")', "$.l.x == 7", "$ ? (@.n == 1 && @.l[*].x == 5)", "$.* == 1", "!($.n == 1)",
