@@ -196,6 +196,9 @@ def play(step: Step, statements: list[Statement], connection: Connection) -> lis
                 break
     if step.writes:
         connection.execute("ROLLBACK")
+    for sequence, value in step.sequences.items():
+        # Other steps may read last_value, which includes what Kunlog has reserved.
+        connection.execute(f"SELECT setval('{sequence}', {value})")
     return answers
 
 
