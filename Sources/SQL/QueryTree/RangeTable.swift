@@ -93,6 +93,8 @@ package struct RangeTable {
   }
 
   package private(set) var entries: [Entry] = []
+  /// The subqueries that keep rows secret.
+  package var barriers: Set<Int> = []
   /// Whether a query of MySQL's dialect has MIN or MAX; see `FirstRows`.
   package var hasMySQLExtremes = false
   /// Whether the statement is in MySQL's dialect, where rows come in their `ScanOrder`.

@@ -85,14 +85,14 @@ extension Analyzer {
   /// A subquery whose hidden rows no expression of the statement may see, as its errors would show them.
   func addBarrier(_ query: Query, name: String) -> Int {
     let id = rangeTable.add(query.fenced, name: name)
-    if query.limit == nil, query.offset == nil { origins[id].isBarrier = true }
+    if query.limit == nil, query.offset == nil { rangeTable.barriers.insert(id) }
     return id
   }
 
   /// Lets comparisons that cannot fail through barriers, so that indexes serve them.
   func passBarriers(_ query: Query) {
     guard case .select(let select) = query.body else { return }
-    for id in select.from.flatMap(\.relations) where origins[id].isBarrier {
+    for id in select.from.flatMap(\.relations) where rangeTable.barriers.contains(id) {
       guard case .subquery(var inner) = rangeTable[id].source, case .select(var body) = inner.body, !body.isGrouped,
         !body.hasWindows, body.distinct == .no
       else { continue }

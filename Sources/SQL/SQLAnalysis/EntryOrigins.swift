@@ -10,8 +10,6 @@ package struct EntryOrigins {
     package var accessPlace: Int?
     /// For the proposed row of an upsert: the entry of its table.
     package var upsertedEntry: Int?
-    /// Whether it is a subquery that keeps rows secret.
-    package var isBarrier = false
     /// Whether it is a table with those that inherit from it. Its last column is then hidden.
     var isUnion = false
     var securedRead: SecuredRead?

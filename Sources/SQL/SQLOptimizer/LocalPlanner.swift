@@ -173,12 +173,11 @@ struct LocalPlanner {
     select.condition = .all(conjuncts + pushed)
     // Keys may make another table the best start.
     let getsKeys = links.contains {
-      tables.contains($0.column.relation) && !colocation.tables.contains($0.source.relation)
+      tables.contains($0.column.relation) && !(colocation.tables + [id]).contains($0.source.relation)
     }
     var written = getsKeys ? island.with(select) : shards.ordered(island.with(select))
-    let hasLinks = links.contains { tables.contains($0.column.relation) && $0.source.relation != id }
-    var writer = shards.writer(for: &written, tables: colocation.tables, getsKeys: hasLinks)
-    if hasLinks { writer.narrowedRelation = tables.first }
+    var writer = shards.writer(for: &written, tables: colocation.tables, getsKeys: getsKeys)
+    if getsKeys { writer.narrowedRelation = tables.first }
     let text = try writer.query(written)
     let columns = Array(island.columns.indices)
     var input = LocalInput(

@@ -172,10 +172,10 @@ struct PredicateCollector {
     return namesOthers ? nil : select
   }
 
-  private static func cannotFail(_ value: TypedExpression) -> Bool {
+  static func cannotFail(_ value: TypedExpression) -> Bool {
     switch value.unwrapped {
     case .column: true
-    case .call(let call) where call.signature.isNativeComparison || call.signature.name == "<>":
+    case .call(let call) where call.signature.isNativeComparison || call.signature.name == "<>" && !call.isRoutine:
       call.arguments.allSatisfy(cannotFail)
     case .and, .or, .not, .isNull, .inList: value.children.allSatisfy(cannotFail)
     default: value.planParameter != nil

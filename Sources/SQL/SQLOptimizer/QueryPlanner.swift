@@ -126,9 +126,12 @@ package final class QueryPlanner {
     isFallback = isPushedDown && !isHashed
     let rules = isPushedDown || relations.isEmpty ? rules.subtracting([.lookUpRows]) : rules
     let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins, .groupJoins, .joinSubqueries])
-    // Rows are locked by the columns that identify them, and islands would hide those.
+    // Only the subqueries that lock no rows can become islands.
     if facts.identifiesRows {
-      return [try distributed(by: plain.subtracting([.splitAggregates, .mergeSubqueries])).plan]
+      let last = plain.subtracting([.splitAggregates, .mergeSubqueries])
+      let pushing = facts.hasSubqueries && !isFallback ? rules.intersection([.pushSubqueries, .splitLimit]) : []
+      let best = try distributed(by: last.union(pushing))
+      return best.isPlain || pushing.isEmpty ? [best.plan] : [best.plan, try distributed(by: last).plan]
     }
     // A fallback seldom runs, so it is not worth a search for aggregates to split.
     let best = try distributed(

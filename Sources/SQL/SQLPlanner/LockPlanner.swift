@@ -100,7 +100,7 @@ struct LockPlanner {
       select.condition = select.condition.map { TypedExpression.and([$0, isFree]) } ?? isFree
     case .subquery(var inner) where rangeTable[id].functionResult == nil:
       guard let from = inner.plainSelect?.from,
-        inner.limit == nil && inner.offset == nil || analyzer.origins[id].isBarrier,
+        inner.limit == nil && inner.offset == nil || analyzer.rangeTable.barriers.contains(id),
         !rangeTable[id].isLateral
       else { return nil }
       let width = inner.columns.count

@@ -25,7 +25,7 @@ extension ExpressionAnalyzer {
       let version = typing.call("xmin", [sum], .xid, .inline("($1 & 4294967295)"))
       let isThere = item.mayBeMissing ? TypedExpression.isNull(key(of: id, table)[0], isNegated: true) : nil
       value = isThere.map { .caseWhen([.init(condition: $0, result: version)], otherwise: nil, .xid) } ?? version
-    case (.subquery(let query), _) where analyzer.origins[id].isBarrier && analyzer.table(of: id) != nil:
+    case (.subquery(let query), _) where analyzer.rangeTable.barriers.contains(id) && analyzer.table(of: id) != nil:
       value = try securedColumn(name, item, of: id, query, at: location)
     case (.subquery(let query), Self.tableOIDColumn) where analyzer.origins[id].isUnion:
       value = .column(relation: id, index: query.columns.count - 1, .oid)

@@ -19,7 +19,8 @@ struct JoinedViewTarget: AnalyzerPart {
     if case .table(let table) = entry.source { return analyzer.writes.target(table, id) }
     guard let view = image.views[access.relation], let query = analyzer.query(ofRelation: id),
       query.commonTables.isEmpty,
-      let select = query.mergeableSelect, !analyzer.origins[id].isBarrier, image.triggers(of: view.id).isEmpty,
+      let select = query.mergeableSelect, !analyzer.rangeTable.barriers.contains(id),
+      image.triggers(of: view.id).isEmpty,
       column != nil || query.ownRelations.count == 1
     else { throw refusal }
     guard image.properties(of: view.id).option("check_option") == nil, !from.flatMap(\.nullableRelations).contains(id)

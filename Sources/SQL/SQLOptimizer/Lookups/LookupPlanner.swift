@@ -214,7 +214,9 @@ struct LookupPlanner {
   private func searches(of loops: [NestedLoops], in root: Query) -> [NestedLoops.Search] {
     var taken: Set<Int> = []
     let joined = loops.flatMap(\.searches).filter { taken.insert($0.relation).inserted }
-    let tests = loops.flatMap { MembershipTests(rewriter: rewriter).searches(in: $0.query) }
+    let tests = loops.flatMap {
+      MembershipTests(rewriter: rewriter, predicates: shards.predicates).searches(in: $0.query)
+    }
     // A subquery that gives another lookup its values needs all its rows.
     var walker = QueryWalker(rangeTable: rewriter.rangeTable)
     walker.onRelation = { taken.insert($0) }
@@ -250,8 +252,11 @@ struct LookupPlanner {
         return island?.query?.returnsFewRows(of: search.relation) == true || hasFewKeys(search.relation, root)
       }
       if open.isEmpty { return island != nil || search.relation == prefixTable }
-      if search.first != nil, search.rows ?? 0 > TableLookup.fewRows { return false }
-      return open.allSatisfy { !links.sources(of: $0, for: search.relation).isSubset(of: chosen) }
+      let sources = open.map { links.sources(of: $0, for: search.relation) }
+      // One lookup costs no more than one key, whose rows may be far more than the estimate.
+      let isSingle = !search.findsOneRow && sources.joined().allSatisfy { shards.filtered($0)?.findsOneRow == true }
+      if search.first != nil, isSingle || search.rows ?? 0 > TableLookup.fewRows { return false }
+      return sources.allSatisfy { !$0.isSubset(of: chosen) }
     }
     while let next = searches.first(where: { !chosen.contains($0.relation) && !isReplaced($0) }) {
       chosen.insert(next.relation)

@@ -94,7 +94,7 @@ extension LimitBranches: RewriteRule {
   static let settings: [Rule] = [.splitLimit]
 
   init?(_ context: RuleContext) {
-    guard context.facts.parts.tables.count > 1 else { return nil }
+    guard context.facts.parts.tables.count > 1, !context.facts.identifiesRows else { return nil }
     self.init(rewriter: context.rewriter, shared: context.facts.collector.shared)
   }
 }

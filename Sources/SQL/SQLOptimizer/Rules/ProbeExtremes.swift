@@ -3,6 +3,8 @@ import SQLTypes
 /// `min` and `max` of indexed values become the first rows of their indexes, each in a subquery of its own.
 struct ProbeExtremes: RewriteRule {
   static let settings: [Rule] = [.probeExtremes]
+  /// Each subquery may read the whole table if it must filter its rows.
+  private static let maximumFiltered = 4
   /// The aggregates that compare values as their indexes do.
   private static let implementations: [FunctionImplementation] = ["min", "max"].flatMap {
     [.inline("\($0)($1)"), .sqlite($0), .sqlite("pg_\($0)_numeric"), .sqlite("pg_\($0)_interval")]
@@ -33,9 +35,8 @@ struct ProbeExtremes: RewriteRule {
       let (value, isGreatest) = (call.arguments[0], call.signature.name == "max")
       let key = SortKey(
         expression: value, isDescending: isGreatest, nullsFirst: !isGreatest, language: call.signature.language)
-      // Each subquery may read the whole table if it must filter its rows.
       let isOrdered = known.paths(before: [], order: [key]).contains {
-        $0.order != nil && (calls.count == 1 || $0.sources.count == conjuncts.count)
+        $0.order != nil && (calls.count <= Self.maximumFiltered || $0.sources.count == conjuncts.count)
       }
       // Which of equal texts is returned depends on the order of the rows.
       guard isOrdered, !value.type.isFoldedText else { return nil }

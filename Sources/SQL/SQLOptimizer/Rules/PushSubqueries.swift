@@ -10,7 +10,7 @@ struct PushSubqueries: RewriteRule {
   func apply(to query: Query) -> Query? {
     guard case .select(let select) = query.body, select.isGrouped || select.distinct != .no || query.limit != nil,
       !query.columns.isEmpty, !query.isVolatile(rewriter.rangeTable), let colocation = rewriter.colocation(of: query),
-      colocation.drivers.isEmpty || keepsGroupsWhole(select, query, colocation)
+      colocation.drivers.isEmpty || keepsGroupsWhole(select, query, colocation), !rewriter.identifiesRows(query)
     else { return nil }
     // The compute node sorts the groups of several tablets.
     let order = colocation.drivers.isEmpty ? [] : query.orderBy

@@ -52,6 +52,9 @@ final class Rewriter {
     return below(rule(root, true) ?? root)
   }
 
+  /// Whether the query has the columns by which rows are locked or changed. An island would hide them.
+  func identifiesRows(_ query: Query) -> Bool { QueryParts(of: query, rangeTable).identifiesRows(rangeTable) }
+
   /// Whether the query reads a split table.
   func readsPieces(_ query: Query) -> Bool {
     QueryParts(of: query, rangeTable).tables.contains {
@@ -95,15 +98,15 @@ final class Rewriter {
   }
 
   /// Groups, windows, variables and functions get their rows from a sorted subquery.
-  func overSortedRows(_ query: Query, _ select: Select, by keys: [SortKey]) -> Query {
+  func overSortedRows(_ query: Query, _ select: Select, by keys: [SortKey], limit: TypedExpression? = nil) -> Query {
     let conjuncts = select.condition?.conjuncts ?? []
     var outer = select
     (outer.from, outer.rowOrder, outer.condition) = ([], [], .all(conjuncts.filter(\.isVolatile)))
     let columns = rangeTable.columns(in: query.with(outer).ownExpressions, of: Set(query.ownRelations))
     guard !columns.isEmpty else { return query }
     var rows = Query(Select(targets: columns, from: select.from, condition: .all(conjuncts.filter { !$0.isVolatile })))
-    rows.orderBy = keys
-    return reading(columns, from: rows.fenced, in: query.with(outer))
+    (rows.orderBy, rows.limit) = (keys, limit)
+    return reading(columns, from: limit == nil ? rows.fenced : rows, in: query.with(outer))
   }
 
   /// Gives a SELECT without FROM a subquery that returns the columns which it names.

@@ -9,7 +9,8 @@ struct SplitLimit: RewriteRule {
   func apply(to query: Query) -> Query? {
     guard case .select(var select) = query.body, query.limit?.planParameter != nil, query.offset == nil,
       !select.isOrdered, !select.isGrouped, !select.hasWindows, select.distinct == .no, !query.columns.isEmpty,
-      !query.isVolatile(rewriter.rangeTable), rewriter.colocation(of: query)?.drivers.isEmpty == false
+      !query.isVolatile(rewriter.rangeTable), rewriter.colocation(of: query)?.drivers.isEmpty == false,
+      !rewriter.identifiesRows(query)
     else { return nil }
     let keys = query.orderBy.filter { !$0.expression.isRowIndependent }
     select.targets += keys.map(\.expression)

@@ -70,7 +70,7 @@ package struct KeyCondition {
 
 extension TypedExpression {
   /// SQLite's SQL, with $1, $2 … for the arguments.
-  static func inline(
+  package static func inline(
     _ sql: String, _ arguments: [TypedExpression], _ type: SQLType = .bool, isStable: Bool = false
   ) -> TypedExpression {
     let signature = FunctionSignature(

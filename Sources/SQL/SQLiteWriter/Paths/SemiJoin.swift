@@ -63,7 +63,7 @@ package struct SemiJoin {
     }
   }
 
-  /// What the subquery demands of its row; nil unless a unique key makes that the outer row.
+  /// What the subquery demands of its row; nil unless the primary key makes that the outer row.
   package func conditionsOfSameRow(as outer: Int, _ rangeTable: RangeTable, _ image: Image) -> [TypedExpression]? {
     guard isExact, case .table(let table) = rangeTable[relation].source,
       case .table(let other) = rangeTable[outer].source, table.id == other.id,
@@ -71,8 +71,8 @@ package struct SemiJoin {
     else { return nil }
     let (own, outers) = (TableEstimates(table, relation, image), TableEstimates(table, outer, image))
     let keys = pairs.compactMap { own.column($0.column) }
-    guard keys == pairs.compactMap({ outers.column($0.key) }), own.hasUniqueKey(within: Set(keys)) else { return nil }
-    let nullable = zip(pairs, keys).filter { !rangeTable[relation].columns[$1].isNotNull }
-    return nullable.map { pair, _ in .isNull(pair.column, isNegated: true) } + conjuncts
+    // Another unique index may be newer than the snapshot.
+    let isSameRow = own.rowKey.map { Set($0.parts.map { $0.column - 1 }) == Set(keys) } == true
+    return isSameRow && keys == pairs.compactMap({ outers.column($0.key) }) ? conjuncts : nil
   }
 }

@@ -200,3 +200,46 @@ SELECT reads_few($$SELECT made FROM page WHERE id IN (SELECT id FROM page) AND i
 SELECT reads_few($$SELECT made, EXISTS (SELECT FROM line WHERE sale = p.id) FROM page p WHERE path LIKE 'r%' AND id IN (SELECT page FROM edit WHERE editor = 7) ORDER BY made DESC LIMIT 5$$);
 --> [reads_few bool]
 --> t
+SELECT reads_few('SELECT min(id), max(id) FROM job WHERE kind = 1');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT id FROM (SELECT id, row_number() OVER (ORDER BY made DESC) AS n FROM sale) s WHERE n BETWEEN 26 AND 50');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT * FROM (SELECT buyer, count(*) FROM sale GROUP BY buyer) s WHERE buyer > 70 ORDER BY buyer LIMIT 5');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT EXISTS (SELECT FROM job WHERE owner = 1), (SELECT n FROM log LIMIT 1)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT number FROM line WHERE sale = 3 AND sale IN (SELECT owner FROM job)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('DELETE FROM line WHERE sale IN (SELECT id FROM sale ORDER BY made LIMIT 5)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT s.id, (SELECT max(number) FROM line WHERE sale = s.id) FROM sale s JOIN job j ON j.id = s.id WHERE owner = 1 ORDER BY s.id DESC LIMIT 5');
+--> [reads_few bool]
+--> t
+CREATE VIEW own_sales WITH (security_barrier) AS SELECT * FROM sale WHERE buyer > 5;
+--> CREATE VIEW
+SELECT reads_few('SELECT max(made) FROM own_sales');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT s.id FROM own_sales s JOIN job j ON j.id = s.id ORDER BY made DESC LIMIT 5');
+--> [reads_few bool]
+--> t
+CREATE TABLE reply (id int PRIMARY KEY, sale int, hidden boolean) WITH (shard = 2, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE INDEX ON reply (sale);
+--> CREATE INDEX
+INSERT INTO reply SELECT g, CASE WHEN g % 2 = 0 THEN 1 ELSE g END, false FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
+ANALYZE reply;
+--> ANALYZE
+SELECT reads_few('SELECT made FROM sale WHERE id = 1 AND id IN (SELECT sale FROM reply WHERE NOT hidden)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT made FROM sale s WHERE id = 1 AND EXISTS (SELECT FROM reply WHERE sale = s.id)');
+--> [reads_few bool]
+--> t

@@ -33,7 +33,7 @@ INSERT INTO book SELECT g, 1 + g % 200, g % 9, date '2026-01-01' + g % 2 FROM ge
 --> INSERT 0 2000
 -- trim_columns; fetch_by_keys brings ten of the books.
 EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT a.town FROM (SELECT * FROM author) a
-  WHERE a.id = 7 AND EXISTS (SELECT * FROM book WHERE author = a.id);
+  WHERE a.id BETWEEN 7 AND 7 AND EXISTS (SELECT * FROM book WHERE author = a.id);
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node) (actual rows=1 loops=1)
 --> "  Local SQL: SELECT r0.\"town\" AS c1 FROM i1 AS r0 WHERE EXISTS (SELECT NULL AS c1, NULL AS c2, NULL AS c3, NULL AS c4 FROM i0 AS r2 WHERE (r2.\"author\" = r0.\"id\"))"
@@ -50,10 +50,10 @@ EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT a.town FROM (SELECT
 --> "        Keys: id from i0"
 --> "        Received: 19 bytes"
 --> "        ->  Remote Scan on author  (shard 1) (actual rows=1 loops=1)"
---> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
+--> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE (r0.\"id\" >= ?1) AND (r0.\"id\" <= ?1)"
 --> "              Received: 19 bytes"
 --> "              ->  Index Scan using author_pkey on author (actual rows=1 loops=1)"
---> "                    Index Cond: (id=?)"
+--> "                    Index Cond: (id>? AND id<?)"
 --> "                    Rows Read: 1"
 --> EXPLAIN
 -- factor_or, imply_from_or.

@@ -10,4 +10,4 @@ SELECT u.id, town FROM (SELECT id, author FROM visit UNION ALL SELECT id, born F
 -->   compute node: SELECT r10.c1, r10.c2 FROM (SELECT c1, c2 FROM (SELECT r0.id, r6.town FROM i0 AS r0 JOIN i1 AS r6 ON (r6.id = r0.author) ORDER BY 1 LIMIT ?1) UNION ALL SELECT r11.c1, r11.c2 FROM i2 AS r11) AS r10 ORDER BY 1 NULLS LAST LIMIT ?1
 -->   input i0: SELECT r0.id, r0.author FROM visit AS r0
 -->   input i1: SELECT r6.id, r6.town FROM author AS r6
--->   input i2: SELECT r1.id, r8.town FROM author AS r1 JOIN author AS r8 ON (r8.id = r1.born) ORDER BY 1 LIMIT ?1
+-->   input i2: SELECT r1.id, r8.town FROM author AS r1 CROSS JOIN author AS r8 WHERE (r8.id = r1.born) ORDER BY 1 LIMIT ?1
