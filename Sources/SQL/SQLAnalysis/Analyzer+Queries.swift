@@ -303,7 +303,8 @@ extension Analyzer {
           .undefinedObject, "could not find array type for data type \(query.columns[0].type.displayName)",
           at: subquery.location)
       }
-      return .subquery(TypedSubquery(kind: .array(type), query: query))
+      let folded = mysql == nil ? query.columns[0].type.folding.map { type.with(collation: $0) } : nil
+      return .subquery(TypedSubquery(kind: .array(folded ?? type), query: query))
     case .any(let test, let name): return try compared(test, name, isAll: false, subquery, scope)
     case .all(let test, let name): return try compared(test, name, isAll: true, subquery, scope)
     }
@@ -350,8 +351,8 @@ extension Analyzer {
       let signature = try LetterRules(analyzer: self).revised(candidate.signature, for: operands) ?? candidate.signature
       operators.append(try typing.collated(signature, operands, at: subquery.location) ?? signature)
       let seesBlanks = value.type.keepsBlanks && TrailingBlanks.areSeen(by: candidate.signature)
-      values.append(
-        try seesBlanks ? value : typing.coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
+      if !seesBlanks { value = try typing.coerce(value, to: candidate.types[0], .implicit, at: subquery.location) }
+      values.append(try typing.folded(value, like: [operands[1]]))
       let isKept =
         typing.isArrayPolymorphic(candidate.types[1]) || column.type == .unsignedBigint && candidate.types[1] == .int8
       types.append(isKept ? column.type : candidate.types[1])

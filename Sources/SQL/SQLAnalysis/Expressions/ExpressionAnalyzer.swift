@@ -218,7 +218,8 @@ package struct ExpressionAnalyzer: AnalyzerPart {
       try LetterRules(analyzer: analyzer).revised(candidate.signature, for: [value, array]) ?? candidate.signature
     let collated = try typing.collated(
       candidate.signature, typing.hasNewestFunctions ? [left, array] : [left], at: location)
-    return try StoredQuantifiers(analyzer: analyzer).test(collated ?? signature, isAll: isAll, left, array)
+    return try StoredQuantifiers(analyzer: analyzer).test(
+      collated ?? signature, isAll: isAll, typing.folded(left, like: [array]), array)
   }
 
   /// `= ANY (ARRAY[…])` as IN, `<> ALL (ARRAY[…])` as NOT IN; nil for other operators.
@@ -230,7 +231,8 @@ package struct ExpressionAnalyzer: AnalyzerPart {
     guard candidate.signature.isNativeComparison else { return nil }
     var list: [TypedExpression] = []
     for item in items { list.append(try typing.coerce(item, to: candidate.types[1], .implicit, at: location)) }
-    return .inList(try typing.coerce(value, to: candidate.types[0], .implicit, at: location), list, isNegated: isAll)
+    let left = try typing.coerce(value, to: candidate.types[0], .implicit, at: location)
+    return .inList(try typing.folded(left, like: items), list, isNegated: isAll)
   }
 
   private func equality(
@@ -261,7 +263,7 @@ package struct ExpressionAnalyzer: AnalyzerPart {
       }
       if let test = try userOperators.distinct(a, b, isNegated: isNegated, at: location) { return test }
       let (signature, first, second) = try equality(a, b, at: location)
-      return .distinct(first, second, isNegated: isNegated, equality: signature)
+      return .distinct(try typing.folded(first, like: [second]), second, isNegated: isNegated, equality: signature)
     }
     return try test(a, b)
   }
@@ -278,7 +280,7 @@ package struct ExpressionAnalyzer: AnalyzerPart {
     if value.type.keepsBlanks, first.type.isPadded {
       return .nullIf(value, second, equality: value.type.isArray ? signature : TrailingBlanks.equality)
     }
-    return .nullIf(first, second, equality: signature)
+    return .nullIf(try typing.folded(first, like: [second]), second, equality: signature)
   }
 
   private func inList(
@@ -310,7 +312,7 @@ package struct ExpressionAnalyzer: AnalyzerPart {
       for (item, source) in zip(typed, items) {
         list.append(try typing.coerce(item, to: type, .implicit, at: self.location(source, location)))
       }
-      return .inList(left, list, isNegated: isNegated)
+      return .inList(try typing.folded(left, like: typed), list, isNegated: isNegated)
     }
     var tests: [TypedExpression] = []
     for item in typed { tests.append(try userOperators.comparison(name, operand, item, at: location)) }

@@ -54,6 +54,14 @@ extension TypeResolver {
     return signature.ordered(as: type.with(collation: found[0]))
   }
 
+  /// The left operand of IN, IS DISTINCT FROM or NULLIF, in the folding collation that the others bring. SQLite asks only this one.
+  func folded(_ value: TypedExpression, like others: [TypedExpression]) throws(SQLError) -> TypedExpression {
+    guard mysql == nil, !value.type.isFolded, value.type.category == .string, others.contains(where: \.type.isFolded),
+      let folding = try collations(of: [value] + others).first(where: \.isFolded)
+    else { return value }
+    return .collate(value, folding)
+  }
+
   /// Whether arrays, composite values and `citext` sort by the languages of their texts.
   var ordersParts: Bool { mysql == nil && hasFunctions(after: .formerRoutines) }
 
