@@ -16,7 +16,7 @@ struct LimitNumberedRows: RewriteRule {
     guard case .select(let outer) = query.body, let condition = outer.condition else { return nil }
     for id in query.ownRelations {
       guard case .subquery(let inner) = rewriter.rangeTable[id].source, case .select(let select) = inner.body,
-        select.hasWindows, !select.isGrouped, select.distinct == .no, inner.limit == nil,
+        select.hasWindows, !select.isGrouped, select.distinct == .no, inner.limit == nil, inner.offset == nil,
         case let windows = Set(select.outputs(inner).flatMap(\.windows)), windows.count == 1,
         let window = windows.first, window.signature.name == "row_number", window.partitionBy.isEmpty,
         !window.orderBy.isEmpty, let place = select.targets.firstIndex(of: .window(window)),

@@ -51,8 +51,10 @@ struct KeyTableAnalysis {
         value.relations.isEmpty || value.type.sqliteCollation == element.sqliteCollation
       else { return nil }
       return [search(part, .anyKey, keys(part, of: "pg_array_build(\(element.oid), $1)"), value)]
-    case .quantified(let signature, false, let value, let array) where isValue(array):
-      return searches(for: value, signature, anyOf: array)
+    case .quantified(let signature, false, let value, let names)
+    where signature.implementation == .sqlite("pg_jsonb_exists") && isValue(names):
+      let part = indexing(value).first { $0.kind == .document }
+      return part.map { [search($0, .anyKey, "pg_index_jsonb_names($1)", names)] }
     case .call(let call) where !call.isRoutine:
       if let match = Self.mysqlMatch(in: call) { return words(match).map { [$0] } }
       guard call.signature.kind == .infixOperator, call.arguments.count == 2 else { return nil }
@@ -64,19 +66,6 @@ struct KeyTableAnalysis {
       return nil
     default: return nil
     }
-  }
-
-  /// `value operator ANY (array)`.
-  private func searches(for value: TypedExpression, _ signature: FunctionSignature, anyOf array: TypedExpression)
-    -> [KeyTableSearch]?
-  {
-    if case .array(let items, _) = array.unwrapped, !items.isEmpty, !items.contains(where: \.type.isArray) {
-      return searches(for: .or(items.map { .call(.init(signature: signature, arguments: [value, $0], type: .bool)) }))
-    }
-    guard signature.implementation == .sqlite("pg_jsonb_exists"),
-      let part = indexing(value).first(where: { $0.kind == .document })
-    else { return nil }
-    return [search(part, .anyKey, "pg_index_jsonb_names($1)", array)]
   }
 
   /// Whether it is known before the table is read.

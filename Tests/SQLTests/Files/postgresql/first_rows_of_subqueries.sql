@@ -67,6 +67,10 @@ SELECT t.id, s.id FROM team t, LATERAL (SELECT id, row_number() OVER (ORDER BY i
 --> 0 | 8
 --> 1 | 5
 --> 3 | 7
+SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id) AS n FROM ticket ORDER BY id DESC OFFSET 5) s WHERE n <= 2 ORDER BY 1;
+--> [id int4]
+--> 1
+--> 2
 PREPARE first(int) AS SELECT id FROM numbered WHERE n <= $1 ORDER BY n;
 --> PREPARE
 EXECUTE first(2);
