@@ -225,15 +225,15 @@ def measure(step: Step, kunlog: Connection, peer: Connection, rounds: int) -> It
     if errors := [answer.error for answers in theirs for answer in answers if answer.error]:
         raise Failure(f"PostgreSQL cannot replay the step '{step.name}': {errors[0]}")
     for position, (found, expected, our_time, their_time) in enumerate(zip(zip(*ours), zip(*theirs), least(ours), least(theirs))):
-        problems = (difference(answer, expected) for answer in found)
+        problems = (difference(answer, expected, step.statements[position].sql) for answer in found)
         yield Result(step, position, our_time, their_time, next(filter(None, problems), ""))
 
 
-def difference(found: Answer, expected: tuple[Answer, ...]) -> str:
+def difference(found: Answer, expected: tuple[Answer, ...], sql: str) -> str:
     """Empty if Kunlog's answer is PostgreSQL's, in the columns that are the same in all of PostgreSQL's runs.
 
-    The order of rows does not count, because applications sort by keys that tie. Nor does that of a list of numbers, which they
-    collect without ORDER BY."""
+    The order of rows does not count, because applications sort by keys that tie. Nor does that of a list of numbers,
+    if the statement has ARRAY(SELECT …), which they write without ORDER BY."""
     if found.error:
         return found.error
     tags = {answer.tag for answer in expected}
@@ -242,8 +242,11 @@ def difference(found: Answer, expected: tuple[Answer, ...]) -> str:
     if found.tag not in tags:
         return f"{found.tag} instead of {expected[0].tag}"
 
+    collects = re.search(r"ARRAY\(\s*SELECT", sql, re.IGNORECASE)
+
     def values(answer: Answer, columns: list[int]) -> list[str]:
-        return sorted(repr([unordered(row[column]) for column in columns]) for row in answer.rows)
+        rows = ([row[column] for column in columns] for row in answer.rows)
+        return sorted(repr([unordered(value) for value in row] if collects else row) for row in rows)
 
     width = len(expected[0].rows[0]) if expected[0].rows else 0
     stable = [column for column in range(width) if all(values(run, [column]) == values(expected[0], [column]) for run in expected)]
