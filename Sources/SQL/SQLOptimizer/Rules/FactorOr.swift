@@ -1,5 +1,5 @@
-/// `a AND b OR a AND c` becomes `a AND (b OR c)`, so that `a` can join or filter by itself. So does `'x' IS NULL OR a`
-/// become `a`.
+/// `a AND b OR a AND c` becomes `a AND (b OR c)`, so that `a` can join or filter by itself. For the same reason,
+/// `'x' IS NULL OR a` becomes `a`.
 struct FactorOr: RewriteRule {
   static let settings: [Rule] = [.factorOr]
 

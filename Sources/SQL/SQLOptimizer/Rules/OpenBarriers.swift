@@ -2,7 +2,7 @@
 /// that only compares and counts columns has no such errors. Its tables can be merged and searched like others.
 struct OpenBarriers: RewriteRule {
   static let settings: [Rule] = [.mergeSubqueries]
-  /// The conditions of an outer query could reach the tables of a subquery.
+  /// A barrier within a subquery must stay, because it also keeps out the conditions of the outer query.
   static let scope = RuleScope.root
 
   private let rewriter: Rewriter
@@ -29,7 +29,7 @@ struct OpenBarriers: RewriteRule {
     return nil
   }
 
-  /// Also one behind a barrier whose conditions its shard tests as it reads.
+  /// Whether the relation is a table, or a barrier over one table whose shard can test the barrier's conditions.
   private func isTable(_ id: Int) -> Bool {
     guard case .subquery(var inner) = rewriter.rangeTable[id].source else { return rewriter.table(behind: id) != nil }
     inner.offset = nil
