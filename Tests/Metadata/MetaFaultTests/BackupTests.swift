@@ -86,7 +86,8 @@ extension MetaFaults {
           let endpoint = MetadataEndpoint(host: "127.0.0.1", port: ports[id]!)
           let follower = group.foreignClient([endpoint], cluster: new.clusterId)
           try await follower.wait(for: result.index)
-          let verified = try await client.verify(endpoint, through: result.index)
+          // `client` may have tried this node before it listened, and still wait for its next attempt.
+          let verified = try await follower.verify(endpoint, through: result.index)
           #expect(verified.findings == [], "meta-\(id)")
           #expect(verified.head == (try await client.head(count: verified.head?.count)))
           digests.insert(verified.imageDigest)
