@@ -70,12 +70,7 @@ package enum PostgresFunctions {
         $0.compare($1)
       },
       Collation(SQLType.foldedCollation) { FoldedText.compare($0, $1) },
-      // As PG_JSONB, its order is that of indexes.
-      collation("PG_CITEXT") { text throws(SQLError) in
-        TextFunctions.lower(text)
-      } order: {
-        ValueOrder.compare(.text($0), .text($1), as: .text)
-      },
+      Collation("PG_CITEXT") { LetterCase.compareLowered($0, $1) },
       collation("PG_TIMETZ") { text throws(SQLError) in
         try TimeWithZone(stored: text)
       } order: {

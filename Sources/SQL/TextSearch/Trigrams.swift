@@ -40,13 +40,7 @@ package struct Trigrams {
       (window, count) = ((window << 21 | UInt64(value)) & (1 << 63 - 1), count + 1)
       if count >= 3 { all.append(window) }
     }
-    for scalar in word {
-      let isCapital = scalar.value &- 0x41 < 26
-      push(
-        scalar.isASCII
-          ? scalar.value | (isCapital ? 0x20 : 0) : TextFunctions.lower(String(scalar)).unicodeScalars.first?.value ?? 0
-      )
-    }
+    for scalar in word { push(LetterCase.lower(scalar).value) }
     if isWhole.atEnd { push(0x20) }
     words.append(start..<all.count)
   }

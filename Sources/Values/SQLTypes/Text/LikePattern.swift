@@ -96,9 +96,7 @@ package struct LikePattern: Sendable {
   }
 
   private static func fold(_ scalar: Unicode.Scalar, _ ignoresCase: Bool) -> Unicode.Scalar {
-    guard ignoresCase else { return scalar }
-    let mapped = scalar.properties.lowercaseMapping.unicodeScalars
-    return mapped.count == 1 ? mapped.first! : scalar
+    ignoresCase ? LetterCase.lower(scalar) : scalar
   }
 
   /// LIKE for bytes.

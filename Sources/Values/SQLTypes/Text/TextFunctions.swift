@@ -13,30 +13,33 @@ package enum TextFunctions {
   }
 
   /// Converts to lower case, character by character.
-  package static func lower(_ text: String) -> String { map(text) { $0.properties.lowercaseMapping } }
+  package static func lower(_ text: String) -> String { map(text, LetterCase.lower) }
 
   /// Converts to upper case, character by character.
-  package static func upper(_ text: String) -> String { map(text) { $0.properties.uppercaseMapping } }
+  package static func upper(_ text: String) -> String { map(text, LetterCase.upper) }
 
   /// Capitalizes the first letter of each word, and converts the others to lower case.
   package static func initcap(_ text: String) -> String {
     var inWord = false
     return map(text) { scalar in
-      let mapping = inWord ? scalar.properties.lowercaseMapping : scalar.properties.uppercaseMapping
-      inWord = scalar.properties.isAlphabetic || scalar.properties.numericType != nil
-      return mapping
+      defer { inWord = scalar.properties.isAlphabetic || scalar.properties.numericType != nil }
+      return inWord ? LetterCase.lower(scalar) : LetterCase.upper(scalar)
     }
   }
 
-  private static func map(_ text: String, _ mapping: (Unicode.Scalar) -> String) -> String {
-    var result = String.UnicodeScalarView()
-    for scalar in text.unicodeScalars {
-      let mapped = mapping(scalar).unicodeScalars
-      // For a letter with a dot above, use the plain letter.
-      let isDotted = mapped.count == 2 && mapped.last?.value == 0x307
-      result.append(mapped.count == 1 || isDotted ? mapped.first ?? scalar : scalar)
+  @inline(__always)
+  private static func map(_ text: String, _ mapping: (Unicode.Scalar) -> Unicode.Scalar) -> String {
+    // No character's UTF-8 grows by more than half.
+    String(unsafeUninitializedCapacity: text.utf8.count * 3 / 2) { bytes in
+      var count = 0
+      for scalar in text.unicodeScalars {
+        UTF8.encode(mapping(scalar)) { byte in
+          bytes[count] = byte
+          count += 1
+        }
+      }
+      return count
     }
-    return String(result)
   }
 
   /// `substring(text from start for count)`; without a count up to the end.
