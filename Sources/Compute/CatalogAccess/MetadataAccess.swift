@@ -36,6 +36,9 @@ package protocol MetadataAccess: AnyObject {
   /// Metadata with the roles, privileges and definitions of a recent time, in microseconds since 1970. Throws 72000 if they are unknown.
   func catalog(at time: Int64) async throws(SQLError) -> Image
 
+  /// The same without asking the meta nodes; nil if this node does not have them.
+  func keptCatalog(at time: Int64) -> Image?
+
   /// Whether this node knows, without the meta nodes, that the role has been a superuser since such a time.
   func isKnownSuperuser(_ role: ObjectID, since time: Int64) -> Bool
 

@@ -78,6 +78,8 @@ package final class MetadataClientAccess: MetadataAccess {
 
   package func catalog(at time: Int64) async throws(SQLError) -> Image { try await pastCatalogs.catalog(at: time) }
 
+  package func keptCatalog(at time: Int64) -> Image? { pastCatalogs.kept(at: time) }
+
   package func isKnownSuperuser(_ role: ObjectID, since time: Int64) -> Bool {
     pastCatalogs.isKnownSuperuser(role, since: time)
   }

@@ -53,11 +53,19 @@ final class PastCatalogs {
 
   /// See `MetadataAccess.catalog(at:)`.
   func catalog(at time: Int64) async throws(SQLError) -> Image {
+    guard let state = state(at: time) else { return try await fetch(.time(microseconds: time)) }
+    if let image = state.image { return image }
+    return try await fetch(.index(state.index))
+  }
+
+  func kept(at time: Int64) -> Image? { state(at: time)?.image }
+
+  /// nil if the changes since that time are unknown.
+  private func state(at time: Int64) -> (index: UInt64, image: Image?)? {
     let moment = Self.onLoopClock(time)
-    guard moment >= completeSince else { return try await fetch(.time(microseconds: time)) }
-    guard let next = changes.reversed().prefix(while: { $0.time > moment }).last else { return client.image }
-    if let image = next.image { return image }
-    return try await fetch(.index(next.index))
+    guard moment >= completeSince else { return nil }
+    let next = changes.reversed().prefix { $0.time > moment }.last
+    return next.map { ($0.index, $0.image) } ?? (client.image.index, client.image)
   }
 
   private func fetch(_ moment: HistoryMoment) async throws(SQLError) -> Image {

@@ -28,6 +28,8 @@ package final class ClusterSnapshot {
   package fileprivate(set) var points: [ShardID: ReplicaPoint]?
   /// Set for `kunlog.as_of`: its moment, in microseconds since 1970.
   package private(set) var pastMicroseconds: Int64?
+  /// The catalog of that moment, if this node has it.
+  private var pastCatalog: Image?
 
   fileprivate init(_ timestamp: Timestamp, asked: Set<ShardID>, terms: [ShardID: UInt64], _ image: Image) {
     (self.timestamp, self.asked, self.terms, self.image) = (timestamp, asked, terms, image)
@@ -36,11 +38,11 @@ package final class ClusterSnapshot {
   /// The same without the commits after a time, in microseconds since 1970.
   ///
   /// - Parameter past: the metadata of that time, if tablets have moved since.
-  func limited(to time: Int64, _ past: Image?) -> ClusterSnapshot {
+  func limited(to time: Int64, _ past: Image?, catalog: Image?) -> ClusterSnapshot {
     let past = past.flatMap { $0.index < image.index ? $0 : nil }
     let limited = ClusterSnapshot(timestamp, asked: asked, terms: terms, past ?? image)
     (limited.laterImage, limited.original) = (past ?? laterImage, self)
-    limited.pastMicroseconds = time
+    (limited.pastMicroseconds, limited.pastCatalog) = (time, catalog)
     limited.points = points?.mapValues {
       ReplicaPoint(firstIndex: $0.firstIndex, lastIndex: $0.lastIndex, timeMicroseconds: UInt64(clamping: time))
     }
@@ -100,6 +102,20 @@ package final class ClusterSnapshot {
         tablet.epoch += 1
         result?.apply(.tabletCreated(tablet), at: present.index)
       }
+    }
+    return result
+  }
+
+  /// For a past moment, the image in which only those indexes of the tables are unique that were so then; nil if all were. The
+  /// planner relies on uniqueness.
+  package func beforeUniqueIndexes(of tables: some Sequence<ObjectID>, in present: Image) -> Image? {
+    guard pastMicroseconds != nil, pastCatalog?.hasCatalog(of: present) != true else { return nil }
+    var result: Image?
+    for var index in tables.flatMap(present.indexes(of:))
+    where index.isAlwaysUnique && !index.isRowKey && pastCatalog?.indexes[index.id]?.isAlwaysUnique != true {
+      index.isUnique = false
+      result = result ?? present
+      result?.apply(.indexAltered(index), at: present.index)
     }
     return result
   }

@@ -53,7 +53,10 @@ package final class ReplicaSnapshots {
           && shards.allSatisfy { taken.snapshot.points?[$0] != nil }
       }
       if let found {
-        if let time { return found.snapshot.limited(to: time, metadata.imageBeforeMoves(after: time)) }
+        if let time {
+          return found.snapshot.limited(
+            to: time, metadata.imageBeforeMoves(after: time), catalog: metadata.keptCatalog(at: time))
+        }
         if taken[0].nanoseconds + min((staleness ?? 0) / 2, Self.refreshNanoseconds) < now { refresh() }
         return found.snapshot
       }

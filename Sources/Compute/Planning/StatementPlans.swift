@@ -233,7 +233,7 @@ package final class StatementPlans {
       }
     }
     let analyzed = try await analyze(planner)
-    guard let former = transactions.imageBeforeSplits(for: analyzed) else { return analyzed }
+    guard let former = transactions.formerImage(for: analyzed) else { return analyzed }
     planner.image = former
     return try await analyze(planner).planned(at: 0)
   }
@@ -337,7 +337,7 @@ package final class StatementPlans {
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
     guard let analyzed = command.replanned?.analyzed ?? command.analyzed,
       lockCommands.admits(analyzed.dependencies),
-      session.transaction?.hasAnySnapshot != true || transactions.imageBeforeSplits(for: analyzed) == nil
+      session.transaction?.hasAnySnapshot != true || transactions.formerImage(for: analyzed) == nil
     else { return nil }
     let index = session.sharedCatalogIndex
     if let known = command.validAt, known.catalogIndex == index, known.contextVersion == session.contextVersion {
@@ -381,7 +381,7 @@ package final class StatementPlans {
 
   /// false if the plan needs the routes before a split, or has to wait for table locks, after which it may be out of date.
   private func mayRun(_ entry: PlanCache.Entry) -> Bool {
-    transactions.imageBeforeSplits(for: entry.analyzed) == nil
+    transactions.formerImage(for: entry.analyzed) == nil
       && lockCommands.admits(entry.analyzed.dependencies)
   }
 

@@ -29,7 +29,7 @@ extension QueryExecution {
   ) async throws(AttemptFailure) -> any BatchSource {
     for locks in analyzed.subqueryLocks { try await engine.writer.lock(locks, parameters, scope) }
     if try await engine.transactions.takeReplicaSnapshot(for: analyzed, scope),
-      engine.transactions.imageBeforeSplits(for: analyzed) != nil
+      engine.transactions.formerImage(for: analyzed) != nil
     {
       throw .snapshotLost
     }

@@ -108,7 +108,7 @@ struct PastRowSecurity {
     (planner.session.variables, planner.session.ignoresUserOperators) = (variables, true)
     let tree = try planner.parse(sql)[0].statement
     var analyzed = try planner.analyze(tree, text: sql)
-    if let former = engine.transactions.imageBeforeSplits(for: analyzed) {
+    if let former = engine.transactions.formerImage(for: analyzed) {
       planner.image = former
       analyzed = try planner.analyze(tree, text: sql)
     }

@@ -69,7 +69,7 @@ package final class QueryEngine {
   {
     guard transaction.hasTablesToKeep else { return }
     let tables = transaction.announcedTables.flatMap { session.image.leaves(of: $0) }.map(\.id)
-    let image = transactions.imageBeforeSplits(of: tables) ?? session.image
+    let image = transactions.formerImage(of: tables) ?? session.image
     let kept = Set(
       transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves }.map(
         transaction.routingSnapshot?.routes(in: session.image) ?? { $0 }))

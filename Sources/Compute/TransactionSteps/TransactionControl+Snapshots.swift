@@ -115,19 +115,20 @@ extension TransactionControl {
     return shared.snapshot
   }
 
-  /// The image for which a plain query must be planned, because its tables were split or merged after the transaction's snapshot;
-  /// nil: the present one.
-  package func imageBeforeSplits(for analyzed: AnalyzedStatement) -> Image? {
+  /// The image for which a plain query must be planned, because its tables were split or merged after the transaction's snapshot,
+  /// or have got a unique index since; nil: the present one.
+  package func formerImage(for analyzed: AnalyzedStatement) -> Image? {
     guard session.transaction != nil, case .query(let plan) = analyzed.plan, plan.locks == nil, plan.rowLocks == nil,
       analyzed.subqueryLocks.isEmpty, analyzed.parts.isEmpty
     else { return nil }
-    return imageBeforeSplits(of: analyzed.dependencies.tables.keys)
+    return formerImage(of: analyzed.dependencies.tables.keys)
   }
 
-  package func imageBeforeSplits(of tables: some Sequence<ObjectID>) -> Image? {
+  package func formerImage(of tables: some Collection<ObjectID>) -> Image? {
     guard let transaction = session.transaction, !transaction.readsNewest, !skipsSnapshotOfQueries else { return nil }
     let snapshot = transaction.routingSnapshot == nil ? transaction.querySnapshot.snapshot : transaction.snapshot
-    return snapshot?.beforeSplits(of: tables, in: session.image, isUsed: transaction.mayHaveWritten)
+    let unsplit = snapshot?.beforeSplits(of: tables, in: session.image, isUsed: transaction.mayHaveWritten)
+    return snapshot?.beforeUniqueIndexes(of: tables, in: unsplit ?? session.image) ?? unsplit
   }
 
   /// MySQL's START TRANSACTION WITH CONSISTENT SNAPSHOT.

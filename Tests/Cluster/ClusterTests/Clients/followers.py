@@ -111,6 +111,15 @@ assert value(db, "select count(*) from price") == 0
 eventually("the followers have truncated too", lambda: read_at(full, "select count(*) from price") != [(10,)])
 assert read_at(full, "select count(*) from price") == "72000"
 
+# A later unique index says nothing about the rows of that moment.
+db.execute("create table code (id int primary key, letter text not null) with (shard = 1)")
+db.execute("insert into code values (1, 'a'), (2, 'a')")
+twice = moment()
+db.execute("delete from code where id = 2")
+db.execute("create unique index on code (letter)")
+LETTERS = "select letter, (select count(*) from price) from (select distinct letter from code limit 5) as found"
+assert read_at(twice, LETTERS) == [("a", 0)]
+
 # A role with a bounded staleness.
 db.execute("create user report superuser password 'report'; alter role report set kunlog.max_staleness = '300ms'")
 report = connect(port + 1, "report", "report")

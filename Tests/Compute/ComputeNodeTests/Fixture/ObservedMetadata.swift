@@ -47,6 +47,8 @@ final class ObservedMetadata: MetadataAccess {
   func isKnownSuperuser(_ role: ObjectID, since time: Int64) -> Bool { real.isKnownSuperuser(role, since: time) }
   func pastImage(at index: UInt64) async throws(SQLError) -> Image? { try await real.pastImage(at: index) }
 
+  func keptCatalog(at time: Int64) -> Image? { real.keptCatalog(at: time) }
+
   func imageBeforeMoves(after time: Int64) -> Image? { real.imageBeforeMoves(after: time) }
 
   func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
