@@ -16,6 +16,12 @@ extension Query {
     }
   }
 
+  /// Whether it, or one of its branches, has a WITH.
+  package var hasWith: Bool {
+    if case .setOperation(_, _, let left, let right) = body, left.hasWith || right.hasWith { return true }
+    return !commonTables.isEmpty
+  }
+
   package func appending(_ values: [TypedExpression], name: String = "", tableOID: UInt32 = 0) -> Query {
     guard case .select(var select) = body else { return self }
     select.targets += values

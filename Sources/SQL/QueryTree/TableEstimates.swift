@@ -60,6 +60,12 @@ package final class TableEstimates {
     hasUniqueKey(within: [column]) ? rows : measured(column).map { max(1, Double($0.distinctCount)) } ?? min(rows, 200)
   }
 
+  /// The table's rows divided by those with one value. It exceeds `distinctValues` if many are NULL.
+  package func spread(_ column: Int) -> Double {
+    let present = max(1, rows - Double(measured(column)?.nullCount ?? 0))
+    return min(rows, distinctValues(column) * rows / present)
+  }
+
   package func widthBytes(_ column: Int) -> Int? { measured(column)?.widthBytes }
 
   /// The index of the table's column that the expression is.

@@ -46,6 +46,17 @@ extension TypedExpression {
   }
 }
 
+extension TypedExpression.AggregateCall {
+  /// `count(*)`.
+  package static var countOfRows: Self {
+    let parts = AggregateParts(partial: .inline("count(*)"), combine: .sqlite("pg_combine_count"))
+    let count = FunctionSignature(
+      kind: .aggregate, name: "count", argumentTypes: [], resultType: .int8, implementation: parts.partial, parts: parts
+    )
+    return Self(signature: count, arguments: [], isStar: true, isDistinct: false, orderBy: [], type: .int8)
+  }
+}
+
 extension TypedExpression.Call {
   package var isRoutine: Bool {
     if case .inline(let text) = signature.implementation { text.hasPrefix("pg_routine(") } else { false }

@@ -89,36 +89,21 @@ extension Analyzer {
     return id
   }
 
-  /// Lets comparisons that cannot fail through barriers, so that indexes serve them.
+  /// Lets conditions that cannot fail through barriers, so that indexes serve them.
   func passBarriers(_ query: Query) {
     guard case .select(let select) = query.body else { return }
     for id in select.from.flatMap(\.relations) where rangeTable.barriers.contains(id) {
       guard case .subquery(var inner) = rangeTable[id].source, case .select(var body) = inner.body, !body.isGrouped,
         !body.hasWindows, body.distinct == .no
       else { continue }
-      let tests = (select.condition?.conjuncts ?? []).filter { $0.relations == [id] }.map {
-        $0.substituting(id, body.targets)
-      }.filter(\.isLeakproof)
+      let isPadded = !select.from.filterable.contains(id)
+      let tests = (select.condition?.conjuncts ?? [])
+        .filter { $0.relations == [id] && (!isPadded || $0.requiredRelations.contains(id)) }
+        .map { $0.substituting(id, body.targets) }.filter(\.cannotFail)
       body.condition = typing.conjunction((body.condition?.conjuncts ?? []) + tests)
       inner.body = .select(body)
       rangeTable.replace(id, .subquery(inner))
     }
-  }
-}
-
-extension TypedExpression {
-  /// Whether it is a comparison of columns and given values, which tells nothing but its result.
-  package var isLeakproof: Bool {
-    switch self {
-    case .call(let call)
-    where call.signature.kind == .infixOperator && ["=", "<", "<=", ">", ">="].contains(call.signature.name): break
-    case .inList(let value, _, false) where !value.relations.isEmpty: break
-    case .quantified(let signature, false, let value, let array) where signature.isNativeEquality:
-      guard case .column = value.unwrapped else { return false }
-      return array.relations.isEmpty && array.isPushable
-    default: return false
-    }
-    return children.allSatisfy { if case .column = $0.unwrapped { true } else { $0.planParameter != nil } }
   }
 }
 

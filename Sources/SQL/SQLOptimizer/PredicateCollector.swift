@@ -140,7 +140,7 @@ struct PredicateCollector {
     switch rangeTable[id].source {
     case .table, .virtual:
       // A view's own conditions come first: an outer one, such as a cast, may fail on the rows that they exclude.
-      let depth = Self.cannotFail(conjunct) ? 0 : depth
+      let depth = conjunct.cannotFail ? 0 : depth
       let place = depths[id, default: []].prefix { $0 <= depth }.count
       depths[id, default: []].insert(depth, at: place)
       predicates[id, default: []].insert(conjunct, at: place)
@@ -172,16 +172,6 @@ struct PredicateCollector {
     return namesOthers ? nil : select
   }
 
-  static func cannotFail(_ value: TypedExpression) -> Bool {
-    switch value.unwrapped {
-    case .column: true
-    case .call(let call) where call.signature.isNativeComparison || call.signature.name == "<>" && !call.isRoutine:
-      call.arguments.allSatisfy(cannotFail)
-    case .and, .or, .not, .isNull, .inList: value.children.allSatisfy(cannotFail)
-    default: value.planParameter != nil
-    }
-  }
-
   /// Whether it compares a column with values, by the rule that also groups that column.
   private static func isEquality(_ condition: TypedExpression) -> Bool {
     switch condition {
@@ -208,7 +198,7 @@ struct PredicateCollector {
         $0 < select.targets.count && select.targets[$0].planParameter != nil
           && select.targets[$0].type == rangeTable[id].columns[$0].type
       }),
-        Self.cannotFail(conjunct), shared.isDisjoint(with: query.ownRelations)
+        conjunct.cannotFail, shared.isDisjoint(with: query.ownRelations)
       {
         for own in select.from.filterable.sorted() {
           if case .virtual = rangeTable[own].source { continue }

@@ -153,14 +153,6 @@ extension [TypedExpression] {
   /// Conjuncts with those first that cost little and cannot fail. SQLite tests them in the order in which they are written.
   var cheapestFirst: [TypedExpression] {
     guard count > 1, !contains(where: \.isVolatile) else { return self }
-    func isCheap(_ condition: TypedExpression) -> Bool {
-      switch condition {
-      case .column: true
-      case .not(let value), .isNull(let value, _): value.isColumn
-      case .call(let call): call.signature.isNativeComparison && condition.isLeakproof
-      default: condition.isLeakproof
-      }
-    }
-    return filter(isCheap) + filter { !isCheap($0) }
+    return filter(\.cannotFail) + filter { !$0.cannotFail }
   }
 }

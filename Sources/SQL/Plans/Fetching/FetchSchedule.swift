@@ -139,7 +139,7 @@ package struct FetchSchedule {
       inputs[input].origin != nil
     else { return 0 }
     guard let own = narrowing.estimate else { return narrowing.filter == .unique ? 0 : .max }
-    return Int(min(link.distinctValues * min(Self.rareShare, own.cost / own.tableRows), Double(Int32.max)))
+    return Int(min(link.spread * min(Self.rareShare, own.cost / own.tableRows), Double(Int32.max)))
   }
 
   /// If only the first rows of an input were fetched: how many rows the query must return. Else call `widen`.
@@ -237,8 +237,8 @@ package struct FetchSchedule {
       return !states[other].isFetched
         && narrowing.links.contains { link in
           guard link.source == input else { return false }
-          if rows <= Double(Self.fewRows) { return narrowing.estimate == nil || rows < link.distinctValues / 2 }
-          return narrowing.estimate != nil && link.access <= .indexed && rows < link.distinctValues * Self.rareShare
+          if rows <= Double(Self.fewRows) { return narrowing.estimate == nil || rows < link.spread / 2 }
+          return narrowing.estimate != nil && link.access <= .indexed && rows < link.spread * Self.rareShare
         }
     }
   }
@@ -253,7 +253,7 @@ package struct FetchSchedule {
     return (shares.reduce(own.rows, *), searches.map { $0 * own.tableRows }.reduce(own.cost, min))
   }
 
-  private static func share(_ keys: Keys) -> Double { min(1, Double(keys.keys.count) / keys.link.distinctValues) }
+  private static func share(_ keys: Keys) -> Double { min(1, Double(keys.keys.count) / keys.link.spread) }
 
   /// Without statistics, a table that others refer to by its key tends to be the smaller one, and so to narrow them. Without
   /// trials it is better to look its rows up.

@@ -6,7 +6,7 @@ import SQLTypes
 package final class LookupPlan: Sendable {
   package let local: LocalPlan
   package let lookups: [TableLookup]
-  /// The cost of fetching those tables whole.
+  /// The cost of fetching those tables without lookups.
   let budgetRows: Int
   /// Whether a changed setting or a later time could lead to lookups that the dry runs have not made.
   let readsSettings: Bool

@@ -2,10 +2,10 @@ import SQLTypes
 
 /// The rows that the lookups of one execution have found, and the lookups that its last dry run has missed.
 ///
-/// All work is charged in fetched rows. Once it has cost as much as the whole tables, the ordinary plan takes over.
+/// All work is charged in fetched rows. Once it has cost as much as the ordinary plan would, that takes over.
 package struct LookupRounds: Sendable {
   private static let runCost = 100.0
-  private static let fragmentCost = 8.0
+  private static let fragmentCost = 24.0
   private static let rowCost = 2.0
   /// For a row that a dry run reads.
   private static let visitCost = 0.1

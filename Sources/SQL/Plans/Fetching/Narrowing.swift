@@ -26,19 +26,19 @@ package struct Narrowing: Sendable {
     package var name: String
     package var type: SQLType
     package var access: Access
-    /// The different values in the column.
-    package var distinctValues: Double
+    /// The table's rows divided by those with one key.
+    package var spread: Double
     /// Set if the column is a partition key.
     package var partitioning: (tree: PartitionTree, column: Int)?
     /// The global indexes that begin with the column.
     package var searches: [EntrySearch] = []
 
     package init(
-      source: Int, sourceColumn: Int, sql: String, name: String, type: SQLType, access: Access, distinctValues: Double
+      source: Int, sourceColumn: Int, sql: String, name: String, type: SQLType, access: Access, spread: Double
     ) {
       (self.source, self.sourceColumn, self.sql) = (source, sourceColumn, sql)
       (self.name, self.type, self.access) = (name, type, access)
-      self.distinctValues = distinctValues
+      self.spread = spread
     }
   }
 

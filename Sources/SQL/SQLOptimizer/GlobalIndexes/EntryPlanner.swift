@@ -61,7 +61,7 @@ package struct EntryPlanner {
       let template = try? template(source, where: builder.used.compactMap(Self.condition))
     else { return nil }
     let isUnique = source.global.enforcesUniqueness && builder.ranges.fixes(key)
-    let rows = isUnique ? 0 : key.prefix(while: isGiven).map(estimates.distinctValues).reduce(estimates.rows, /)
+    let rows = isUnique ? 0 : key.prefix(while: isGiven).map(estimates.spread).reduce(estimates.rows, /)
     return (
       EntrySearch(source: source, ranges: builder.ranges, method: .conditions(template), isUnique: isUnique), rows
     )
@@ -119,7 +119,7 @@ package struct EntryPlanner {
     let partCount = given.count == types.count ? types.count : 1
     let isUnique = source.global.enforcesUniqueness && builder.ranges.fixes(types.indices)
     var rows = isUnique ? 0.0 : 1
-    if partCount < types.count, columns[0] >= 0 { rows = estimates.rows / estimates.distinctValues(columns[0]) }
+    if partCount < types.count, columns[0] >= 0 { rows = estimates.rows / estimates.spread(columns[0]) }
     let method = EntrySearch.Method.computed(partCount: partCount, premise: premise)
     return (EntrySearch(source: source, ranges: builder.ranges, method: method, isUnique: isUnique), rows)
   }

@@ -105,7 +105,7 @@ struct ShardQueries {
       guard let column = condition.fixedColumn, !unique.contains(column),
         table(id)?.isSearched(by: condition.key) == true
       else { continue }
-      let share = 1 / estimates.distinctValues(column)
+      let share = 1 / estimates.spread(column)
       likelihoods[condition.sql] = share * Self.greatestLikelihood / (share + Self.greatestLikelihood)
     }
     return likelihoods

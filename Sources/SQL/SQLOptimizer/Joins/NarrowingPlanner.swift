@@ -82,7 +82,7 @@ struct NarrowingPlanner {
     var planned = Narrowing.Link(
       source: source, sourceColumn: sourceColumn, sql: writer.key(try writer.column(id, index), column.type).plain,
       name: column.name, type: column.type, access: access(index, of: id, filtered),
-      distinctValues: filtered.estimates.distinctValues(index))
+      spread: filtered.estimates.spread(index))
     let sourceType = rangeTable[link.source.relation].columns[link.source.index].type
     guard shards.image.isDivided(table), KeyRangeBuilder.isStored(sourceType, like: column.type) else { return planned }
     let tree = PartitionTree(table.id, image: shards.image)

@@ -89,17 +89,23 @@ struct LookupPlanner {
       guard case .tablets(let placement, _) = input.source else { continue }
       local.inputs[place].narrowing.branch = placement.relations.first.flatMap { later.branches[shards.planned[$0]] }
     }
-    let budget = sizes.reduce(0, +)
+    let size = sizes.reduce(0, +)
     // Next to a scan of that size, lookups would save little. Another branch of a union may be larger, as it causes no lookups.
-    let largest = searches.allSatisfy { isInUnion($0.relation, root) } ? budget * 2 : budget / 2
+    let largest = searches.allSatisfy { isInUnion($0.relation, root) } ? size * 2 : size / 2
     let scans = local.inputs.map(\.narrowing).filter {
       guard $0.branch == nil, !$0.isIsland, $0.filter == nil, $0.prefix == nil else { return false }
       return $0.links.isEmpty
     }
     guard !scans.contains(where: { $0.estimate?.rows ?? 0 > largest }) else { return nil }
+    let budget = searches.compactMap { shards.filtered($0.relation) }.map(Self.ordinaryCost).reduce(0, +)
     return LookupPlan(
       local: local, lookups: lookups, budgetRows: Int(min(budget, 1e15)), readsSettings: repeatable.readsSettings,
       replayedSites: repeatable.replayedSites)
+  }
+
+  /// What the table costs without lookups. An estimate of far fewer rows is not trusted.
+  private static func ordinaryCost(of table: FilteredTable) -> Double {
+    table.estimates.isAnalyzed ? min(table.estimates.rows, max(assumedRows, table.estimate.work)) : assumedRows
   }
 
   private var earlyStops: EarlyStops { EarlyStops(rewriter: rewriter, predicates: shards.predicates) }
@@ -279,7 +285,7 @@ struct LookupPlanner {
       guard let keys = shards.with(rewriter.rangeTable).filtered(link.source.relation)?.estimate.rows else {
         return true
       }
-      return keys * table.rows / table.distinctValues(link.column.index) <= TableLookup.fewRows
+      return keys * table.rows / table.spread(link.column.index) <= TableLookup.fewRows
     }
   }
 

@@ -57,18 +57,14 @@ struct JoinBranches: RewriteRule {
       query.ownRelations.count > 1 || select.condition?.isPushable == false,
       let id = leadingRelation(query, select), select.from.filterable.contains(id),
       let union = union(in: rewriter.rangeTable[id]), let branches = union.plainBranches,
-      !hasWith(union), !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select)
+      !union.hasWith, !union.isVolatile(rewriter.rangeTable), isPlainJoin(query, select)
     else { return nil }
     let columns = rewriter.rangeTable.columns(in: select.outputs(query), of: Set(query.ownRelations))
     // A subquery in a union needs a column.
     let targets = columns.isEmpty ? [TypedExpression.constant(.null, .int4)] : columns
     let join = Query(Select(targets: targets, from: select.from, condition: select.condition))
     guard let joins = copies(of: join, reading: branches, for: id) else { return nil }
-    let output = rewriter.rangeTable.addOutput(joins[0].columns)
-    let all = joins.dropFirst().reduce(joins[0]) {
-      Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
-    }
-    return rewriter.reading(columns, from: all, in: query.with(Select(targets: select.targets)))
+    return rewriter.reading(columns, from: rewriter.union(of: joins), in: query.with(Select(targets: select.targets)))
   }
 
   /// The relation whose branches get the copies. If an unsorted join without WHERE begins with it, `Paging` needs none.
@@ -78,11 +74,6 @@ struct JoinBranches: RewriteRule {
       let first = key?.relations.first ?? query.ownRelations.first
     else { return nil }
     return key == nil && select.condition == nil ? nil : first
-  }
-
-  private func hasWith(_ query: Query) -> Bool {
-    if case .setOperation(_, _, let left, let right) = query.body, hasWith(left) || hasWith(right) { return true }
-    return !query.commonTables.isEmpty
   }
 
   /// Whether it only joins and filters, and nothing else names its tables.

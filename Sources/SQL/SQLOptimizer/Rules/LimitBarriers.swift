@@ -34,7 +34,7 @@ struct LimitBarriers: RewriteRule {
     if select.isGrouped {
       let tested = rewriter.rangeTable.columns(in: tests, of: Set(inner.ownRelations))
       guard tested.allSatisfy(\.type.isEqualOnlyToItself),
-        tests.allSatisfy(PredicateCollector.cannotFail),
+        tests.allSatisfy(\.cannotFail),
         (keys.map(\.expression) + tested).allSatisfy(select.groupBy.contains)
       else { return nil }
       select.condition = .all(own + tests)

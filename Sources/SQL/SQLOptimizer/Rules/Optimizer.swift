@@ -41,6 +41,7 @@ package struct Optimizer {
     (SortGroups.self, [.everyPlan]),
 
     (MergeSubqueries.self, [.oneShard, .distributed]),
+    (GroupBranches.self, [.oneShard, .distributed]),
     (LimitNumberedRows.self, [.oneShard, .distributed]),
     (LimitExists.self, [.distributed]),
     (DropBranches.self, [.distributed]),

@@ -56,7 +56,7 @@ struct OrderJoins {
       for (id, table) in tables.sorted(by: { $0.key < $1.key }) where !order.contains(id) {
         let columns = Set(equalities.filter { $0.table == id && order.contains($0.other) }.map(\.column))
         guard !columns.isEmpty else { continue }
-        let matches = rows * max(1, columns.sorted().map(table.distinctValues).reduce(table.rows, /))
+        let matches = rows * max(1, columns.sorted().map(table.spread).reduce(table.rows, /))
         let keys = columns.map {
           TypedExpression.column(relation: id, index: $0, shards.rangeTable[id].columns[$0].type)
         }

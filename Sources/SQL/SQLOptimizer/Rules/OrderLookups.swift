@@ -32,7 +32,7 @@ struct OrderLookups {
   /// The first of several columns of an index, if they have many rows for each value.
   private static func coarseColumns(_ table: TableEstimates) -> [Int] {
     let leading = table.indexes.filter { $0.parts.count > 1 }.map { $0.parts[0].column - 1 }
-    return leading.filter { table.rows / table.distinctValues($0) > fewRows }
+    return leading.filter { table.rows / table.spread($0) > fewRows }
   }
 
   /// Adds the table with the fewest rows to read until all are joined. nil if no index leads to one.
@@ -44,7 +44,7 @@ struct OrderLookups {
       guard let (table, path) = paths.min(by: { $0.1.rows < $1.1.rows }) else { return nil }
       let (fixed, estimates) = (table.fixedColumns(before: unknown).sorted(), table.table.estimates)
       rowsRead += rows * path.rows
-      if !path.isUnique { rows *= max(1, fixed.map(estimates.distinctValues).reduce(estimates.rows, /)) }
+      if !path.isUnique { rows *= max(1, fixed.map(estimates.spread).reduce(estimates.rows, /)) }
       order.append(path.relation)
     }
     return (order, rowsRead)

@@ -64,16 +64,22 @@ final class Rewriter {
 
   /// The table itself, or the only one of a subquery that just filters it and selects columns.
   func table(behind id: Int) -> Int? {
-    var source = id
-    if case .subquery(let query) = rangeTable[id].source, case .select(let select) = query.body,
-      query.ownRelations.count == 1, query.plainBranches != nil, query.orderBy.isEmpty,
-      select.targets.allSatisfy({
-        if case .column(query.ownRelations[0], _, _) = $0 { true } else { $0.planParameter == .constant(.null) }
-      })
-    {
-      source = query.ownRelations[0]
+    switch rangeTable[id].source {
+    case .table: id
+    case .subquery(let query): onlyTable(of: query)
+    default: nil
     }
-    return if case .table = rangeTable[source].source { source } else { nil }
+  }
+
+  /// The table of a query that just filters it and selects columns.
+  func onlyTable(of query: Query) -> Int? {
+    guard case .select(let select) = query.body, query.ownRelations.count == 1, case let id = query.ownRelations[0],
+      case .table = rangeTable[id].source, query.plainBranches != nil, query.orderBy.isEmpty,
+      select.targets.allSatisfy({
+        if case .column(id, _, _) = $0 { true } else { $0.planParameter == .constant(.null) }
+      })
+    else { return nil }
+    return id
   }
 
   func columns(of node: FromNode, among used: [Int: Set<Int>]) -> [TypedExpression] {
@@ -118,6 +124,14 @@ final class Rewriter {
     guard case .select(var replaced) = result.body else { return query }
     replaced.from = [.relation(id)]
     return result.with(replaced)
+  }
+
+  /// The UNION ALL of queries with the same columns.
+  func union(of branches: [Query]) -> Query {
+    let output = rangeTable.addOutput(branches[0].columns)
+    return branches.dropFirst().reduce(branches[0]) {
+      Query(body: .setOperation(.union, isAll: true, left: $0, right: $1), columns: $0.columns, outputRelation: output)
+    }
   }
 
   /// Adds a query that shards run, and returns its columns.

@@ -209,7 +209,7 @@ extension TypedExpression.AggregateCall {
     return call
   }
 
-  fileprivate func combining(_ part: TypedExpression) -> Self {
+  func combining(_ part: TypedExpression) -> Self {
     Self(
       signature: signature.implemented(by: signature.parts?.combine), arguments: [part], isStar: false,
       isDistinct: false, orderBy: [], type: type)

@@ -20,7 +20,7 @@ package struct TabletSteps: Sendable {
     let isPartition: Bool
     let rows: Double
     /// By the name of the column.
-    var distinctValues: [String: Double] = [:]
+    var spread: [String: Double] = [:]
   }
 
   private let lines: [Line]
@@ -36,7 +36,7 @@ package struct TabletSteps: Sendable {
       var known = Table(
         name: table.name, keyName: estimates.rowKey?.name, isPartition: table.partition != nil, rows: estimates.rows)
       for (place, column) in table.columns.enumerated() {
-        known.distinctValues[column.name] = estimates.distinctValues(place)
+        known.spread[column.name] = estimates.spread(place)
       }
       tables[id] = known
     }
@@ -144,7 +144,7 @@ package struct TabletSteps: Sendable {
   /// The rows that one search of an index finds, from the words of `(a=? AND b>?)`.
   private static func rows(of table: Table, meeting condition: [String]) -> Double {
     let terms = condition.filter { $0 != "AND" }.map { $0.filter { $0 != "(" && $0 != ")" } }
-    let divisors = terms.map { $0.hasSuffix("=?") ? table.distinctValues[String($0.dropLast(2))] ?? 3 : 3 }
+    let divisors = terms.map { $0.hasSuffix("=?") ? table.spread[String($0.dropLast(2))] ?? 3 : 3 }
     return max(1, divisors.reduce(table.rows, /))
   }
 }

@@ -119,7 +119,7 @@ struct ReadLockPlanner {
       let found = lookup(id, own, loops)
       if case .subquery(let inner) = rangeTable[id].source {
         if locked.contains(id) { locked.formUnion(inner.ownRelations) }
-        let passed = own.filter { !$0.hasSubquery && ($0.isLeakproof || !rangeTable.barriers.contains(id)) }
+        let passed = own.filter { !$0.hasSubquery && ($0.cannotFail || !rangeTable.barriers.contains(id)) }
         try visit(inner, within: loops) { [width = rangeTable[id].columns.count] values in
           values.count == width ? passed.map { $0.substituting(id, values) } : []
         }

@@ -431,6 +431,6 @@ final class RowwisePlanner {
     let inOrder = tests.dropLast().reversed().reduce(test) {
       .caseWhen([.init(condition: $1, result: $0)], otherwise: nil, .bool)
     }
-    return analyzer.typing.conjunction(tests.flatMap(\.conjuncts).filter(\.isLeakproof) + [inOrder])
+    return analyzer.typing.conjunction(tests.flatMap(\.conjuncts).filter(\.cannotFail) + [inOrder])
   }
 }

@@ -204,10 +204,16 @@ final class JoinPlanner {
     path.rowCost + (goal.order.isEmpty || path.order != nil ? 0 : AccessPath.sortCost)
   }
 
-  /// Adds the table that leaves the fewest rows until all are joined; nil if no index leads to one.
   private func plan(from start: AccessPath) -> Search.Plan? {
+    guard var plan = loops(from: start) else { return nil }
+    if let semiJoin = start.semiJoin { plan.cost += bestPlan(of: semiJoin.whole)?.cost ?? 0 }
+    if tables.count > 1 || !start.isScan || stopsEarly(start) { plan.replaced = existences(beside: start) }
+    return plan
+  }
+
+  /// Adds the table that leaves the fewest rows until all are joined; nil if no index leads to one.
+  private func loops(from start: AccessPath) -> Search.Plan? {
     var (paths, rows, cost) = ([start], max(1, start.rows * keptShare(start)), start.rows * rowCost(start))
-    if let semiJoin = start.semiJoin, let source = innerPath(of: semiJoin) { cost += source.rows * source.rowCost }
     while paths.count < tables.count {
       let unknown = own.subtracting(paths.map(\.relation))
       let open = tables.filter { unknown.contains($0.table.relation) }.prefix(isOrdered ? 1 : tables.count)
@@ -220,8 +226,7 @@ final class JoinPlanner {
       rows = max(1, rows * next.rows * share)
       paths.append(next)
     }
-    let isScanned = paths.count == 1 && start.isScan && !stopsEarly(start)
-    return Search.Plan(paths: paths, replaced: isScanned ? [:] : existences(beside: start), cost: cost)
+    return Search.Plan(paths: paths, cost: cost)
   }
 
   private func lookup(of table: TablePaths, before unknown: Set<Int>) -> (path: AccessPath, share: Double)? {
@@ -243,30 +248,36 @@ final class JoinPlanner {
       .min { ($0.rows, $0.rowCost) < ($1.rows, $1.rowCost) }
   }
 
-  /// An IN by which the plan does not search becomes EXISTS, if an index answers that for one row.
+  // MARK: Subqueries
+
+  /// An IN by which the plan does not search becomes EXISTS, if indexes answer that for one row.
   private func existences(beside start: AccessPath) -> [TypedExpression: TypedExpression] {
     var replaced: [TypedExpression: TypedExpression] = [:]
     for condition in tables.flatMap(\.conditions) where !start.sources.contains(condition.source) {
       guard let semiJoin = condition.semiJoin, let existence = semiJoin.asExistence,
-        let inner = planner.paths(
-          of: semiJoin.relation, where: semiJoin.conjuncts + semiJoin.pairs.map(\.condition), writer),
-        let lookup = Self.lookup(among: inner.paths(before: []))
+        case let inner = semiJoin.forOneRow, let paths = bestPlan(of: inner)?.paths,
+        paths.contains(where: { $0.joinCondition(among: own) != nil })
       else { continue }
+      // EXISTS takes the first row that an index finds, unless other conditions drop it.
+      let isDecided = paths.count == 1 && paths[0].sources.count == inner.conjuncts.count
+      let rows = isDecided ? 1 : paths.map(\.rows).reduce(1, *)
       let hasFewOuterRows = start.isUnique && condition.key.relations == [start.relation]
       guard
-        lookup.rows <= Self.greatestFanOut
-          || hasFewOuterRows && start.rows * lookup.rows < innerPath(of: semiJoin)?.rows ?? 0
+        rows <= Self.greatestFanOut || hasFewOuterRows && start.rows * rows < bestPlan(of: semiJoin.whole)?.cost ?? 0
       else { continue }
       replaced[join.conjuncts[condition.source]] = existence
     }
     return replaced
   }
 
-  /// The path by which the subquery runs once.
-  private func innerPath(of semiJoin: SemiJoin) -> AccessPath? {
-    guard let inner = planner.paths(of: semiJoin.relation, where: semiJoin.conjuncts, writer) else { return nil }
-    let ranges = inner.paths(before: []).filter { $0.tests.isEmpty && $0.semiJoin == nil }
-    return ranges.min { $0.rows * $0.rowCost < $1.rows * $1.rowCost } ?? AccessPath(inner.table)
+  /// By the estimates, for a subquery.
+  private func bestPlan(of inner: FlatJoin) -> Search.Plan? {
+    let tables = inner.inner.compactMap { planner.paths(of: $0, where: inner.conjuncts, writer) }
+    guard tables.count == inner.inner.count else { return nil }
+    let joins = JoinPlanner(planner, writer, inner, tables, isOrdered: false, goal: SearchGoal())
+    let ranges = tables.flatMap { $0.paths(before: joins.own) }.filter { $0.tests.isEmpty && $0.semiJoin == nil }
+    let firsts = ranges.isEmpty ? tables.map { AccessPath($0.table) } : ranges
+    return firsts.compactMap(joins.loops).min { $0.cost < $1.cost }
   }
 
   // MARK: Probes
@@ -278,16 +289,21 @@ final class JoinPlanner {
     var conjuncts = join.conjuncts.indices.filter { place in
       !paths.contains { $0.conditions.contains { $0.source == place && (!$0.isImplied || $0.semiJoin != nil) } }
     }.map { plan.replaced[join.conjuncts[$0]] ?? join.conjuncts[$0] }
-    // The subquery's table is the outermost loop.
-    if let semiJoin = start.semiJoin, let source = innerPath(of: semiJoin) {
-      let share = planner.filtered(semiJoin.relation, by: semiJoin.conjuncts, writer.rangeTable)?.share ?? 1
-      if source.isScan { return .scan(source.table, rowCost: 1 + share * Self.searchCost) }
+    // The subquery's tables are the outermost loops.
+    if let semiJoin = start.semiJoin, let inner = bestPlan(of: semiJoin.whole) {
+      if case let source = inner.paths[0], source.isScan {
+        let own = semiJoin.whole.conjuncts.filter {
+          $0.freeRelations(writer.rangeTable).isSubset(of: [source.relation])
+        }
+        let share = planner.filtered(source.relation, by: own, writer.rangeTable)?.share ?? 1
+        return .scan(source.table, rowCost: inner.cost / max(1, source.rows) + share * Self.searchCost)
+      }
       for (place, condition) in start.conditions.enumerated() where condition.semiJoin != nil {
         guard let pair = semiJoin.pairs.first(where: { $0.key.unwrapped == condition.key }) else { continue }
         start.conditions[place] = KeyCondition(
-          key: condition.key, kind: .equal, values: [pair.column], sql: pair.condition, needs: [semiJoin.relation])
+          key: condition.key, kind: .equal, values: [pair.column], sql: pair.condition, needs: pair.column.relations)
       }
-      (paths, conjuncts) = ([source, start] + paths.dropFirst(), semiJoin.conjuncts + conjuncts)
+      (paths, conjuncts) = (inner.paths + [start] + paths.dropFirst(), semiJoin.whole.conjuncts + conjuncts)
     } else if start.isScan, !stopsEarly(start) {
       return .scan(start.table, rowCost: costPerRow)
     }

@@ -158,13 +158,15 @@ package final class PathPlanner {
   )] {
     var ids: Set<Int> = []
     for conjunct in conjuncts {
-      for id in conjunct.relations where writer.tables[id]?.slot != nil {
-        let indexes = writer.rangeTable[id].indexes
-        if !conjunct.isLeakproof || conjunct.children.contains(where: { $0.type.oid == SQLType.timestamptz.oid })
-          || !indexes.conditions.isEmpty
-        {
-          ids.insert(id)
+      // SQLite can search by these as they are.
+      let isPlain =
+        switch conjunct {
+        case .call, .inList, .quantified:
+          conjunct.cannotFail && !conjunct.children.contains { $0.type.oid == SQLType.timestamptz.oid }
+        default: false
         }
+      for id in conjunct.relations where writer.tables[id]?.slot != nil {
+        if !isPlain || !writer.rangeTable[id].indexes.conditions.isEmpty { ids.insert(id) }
       }
     }
     return ids.sorted().compactMap { table($0, writer.rangeTable) }.flatMap { table in

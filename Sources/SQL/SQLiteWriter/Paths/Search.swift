@@ -145,6 +145,12 @@ package struct FlatJoin {
     return true
   }
 
+  func adding(_ more: [TypedExpression]) -> FlatJoin {
+    var join = self
+    join.conjuncts += more
+    return join
+  }
+
   /// Takes these entries out of `inner`.
   mutating func readFirst(_ ids: Set<Int>) {
     leading += inner.filter(ids.contains)

@@ -16,7 +16,7 @@ extension TableEstimates {
   }
 
   private func share(_ condition: TypedExpression, _ found: [KeyCondition], _ analysis: ConditionAnalysis) -> Double {
-    let listed = found.compactMap { key in key.listedColumn.map { Double(key.values.count) / distinctValues($0) } }
+    let listed = found.compactMap { key in key.listedColumn.map { Double(key.values.count) / spread($0) } }
     if let least = listed.min() { return min(1, least) }
     if condition.relations.isEmpty { return 1 }
     switch condition {

@@ -186,7 +186,7 @@ package struct TablePaths {
     case .equal, .list:
       var share = condition.needs.isEmpty ? Self.givenShare : Self.joinedShare
       if estimates.isAnalyzed, let column = estimates.column(condition.key) {
-        share = 1 / estimates.distinctValues(column)
+        share = 1 / estimates.spread(column)
       }
       return min(1, condition.key.type == .bool ? 0.5 : share * valueCount(condition))
     case .null, .notNull:

@@ -243,3 +243,33 @@ SELECT reads_few('SELECT made FROM sale WHERE id = 1 AND id IN (SELECT sale FROM
 SELECT reads_few('SELECT made FROM sale s WHERE id = 1 AND EXISTS (SELECT FROM reply WHERE sale = s.id)');
 --> [reads_few bool]
 --> t
+SELECT reads_few('SELECT id FROM own_sales WHERE id IN (SELECT id FROM job WHERE owner = 1) ORDER BY id DESC LIMIT 5');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT min(id), max(id) FROM (SELECT id FROM sale UNION ALL SELECT id FROM reply) u');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT min(id), max(id) FROM (SELECT id FROM sale UNION ALL SELECT id FROM job) u');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT * FROM line WHERE sale = 1 AND sale IN (SELECT a.sale FROM reply a JOIN reply b ON b.id = a.id)');
+--> [reads_few bool]
+--> t
+SELECT reads_few('SELECT id FROM sale s WHERE EXISTS (SELECT FROM sale a JOIN job j ON j.id = a.id WHERE a.buyer = s.buyer AND a.made = 7)');
+--> [reads_few bool]
+--> t
+CREATE TABLE article (id int PRIMARY KEY, locker int) WITH (shard = 1, autovacuum_enabled = off);
+--> CREATE TABLE
+CREATE INDEX ON article (locker);
+--> CREATE INDEX
+INSERT INTO article SELECT g, CASE WHEN g < 3 THEN 1 END FROM generate_series(1, 3000) g;
+--> INSERT 0 3000
+CREATE TABLE editor (id int PRIMARY KEY) WITH (shard = 2, autovacuum_enabled = off);
+--> CREATE TABLE
+INSERT INTO editor SELECT generate_series(1, 200);
+--> INSERT 0 200
+ANALYZE article, editor;
+--> ANALYZE
+SELECT reads_few('SELECT DISTINCT e.id FROM editor e JOIN article ON locker = e.id');
+--> [reads_few bool]
+--> t
