@@ -26,17 +26,21 @@ struct ApplyStep: Sendable {
     defer {
       for (applier, _) in open.values { applier.rollBack() }
       for applier in widened.values {
-        try? applier.execute(["PRAGMA cache_size = -\(TabletConnection.cacheKilobytes)"])
+        try? applier.execute(["PRAGMA cache_size = -\(TabletConnection.cacheKilobytes)", "PRAGMA temp_store = FILE"])
       }
     }
     for step in steps {
       let (applier, changeset, index) = (step.applier, step.changeset, step.index)
       if step.fork?.write(through: index, applier) == true { continue }
-      if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
       // Many rows come back to the same pages of an index. A small cache would write and read those again each time.
       if changeset.bytes.count >= 32 << 10, widened.updateValue(applier, forKey: applier.tablet) == nil {
         try applier.execute(["PRAGMA cache_size = -32768"])
+        // Each `BulkInsert` copies the pages that it changes to a temporary file. Only a definition needs such files to sort.
+        if open[applier.tablet] == nil, steps.allSatisfy(\.changeset.definitions.isEmpty) {
+          try applier.execute(["PRAGMA temp_store = MEMORY"])
+        }
       }
+      if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
       applier.definitions = changeset.definitions
       let changes: ChangeApplier
       if let known = changeAppliers[applier.tablet] {
