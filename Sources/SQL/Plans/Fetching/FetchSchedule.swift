@@ -213,7 +213,9 @@ package struct FetchSchedule {
       return isNarrowed || narrowsOthers(input, rows: rows) ? .largeButNarrowed : .large
     }
     if let (rows, cost) = estimate(input) {
-      if hasWidened, prefixRows != nil, rows <= TableLookup.fewRows { return .few }
+      // A prefix that was too short suggests that the other inputs have few rows, whatever the estimates say.
+      let isSearched = narrowing.filter == .indexed && !narrowing.isIsland
+      if hasWidened, prefixRows != nil, rows <= TableLookup.fewRows || isSearched { return .few }
       guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
       // A long search for few rows waits until the prefix has grown to a like cost.
       let isCheap = prefixRows.map { cost <= Double(max(Self.fewRows, $0 * Self.growth)) } == true
@@ -357,7 +359,7 @@ package struct FetchSchedule {
       if usable.isEmpty { ordered = inputs[input].origin?.template.partsOfPrefix }
     } else if isTrial {
       let expected = estimate(input).map { Int(min($0.rows, Double(KeySet.maximumCount))) * Self.growth } ?? 0
-      let rows = prefixRows == nil ? max(Self.fewRows, min(expected, 2 * KeySet.maximumCount)) : Self.fewRows
+      let rows = max(Self.fewRows, prefixRows ?? min(expected, 2 * KeySet.maximumCount))
       state.extent = .trial(max(rows / max(1, inputs[input].fragments?.count ?? 0), 50) + 1)
     }
     let fragments = narrowed(inputs[input], by: usable, searched: searched(usable, narrowing))

@@ -58,7 +58,9 @@ struct JoinSubqueries: RewriteRule {
     guard !keys.isEmpty, keys.count == tied.count, table.hasFewGroups(keys),
       let place = outer.from.firstIndex(where: { named.isSubset(of: $0.relations) }),
       purpose == .existence
-        || repeatsGroups(query, outer, groups: keys.compactMap(table.column).map(table.distinctValues))
+        // `FetchSchedule` can try whether an index finds few rows, but not whether they make few groups.
+        ? query.limit == nil || rewriter.pathPlanner.filtered(id, by: own, rewriter.rangeTable)?.access != .indexed
+        : repeatsGroups(query, outer, groups: keys.compactMap(table.column).map(table.distinctValues))
     else { return nil }
     var groups = Select(targets: keys.withoutRepeats, from: select.from, condition: .all(own))
     (groups.groupBy, groups.hasAggregates) = (groups.targets, !aggregates.isEmpty)
