@@ -121,10 +121,11 @@ package final class StatementPlans {
           .queryPlan(isJSON: options.contains { $0.name == "format" && $0.value == .string("json") })
         ])
     case .cursor(.declare(let declaration)):
-      let analyzed = try await plan(
-        .select(declaration.query), text: text, declaredTypes: declaredTypes, onWait: onWait)
-      return PreparedCommand(
-        text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: analyzed.parameterTypes)
+      let query = try await inner(.select(declaration.query), text: text, declaredTypes: declaredTypes, onWait: onWait)
+      let command = PreparedCommand(
+        text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: query.parameterTypes)
+      command.cursorQuery = query
+      return command
     case .cursor(.fetch(let name, _, isMove: false)):
       return PreparedCommand(text: text, tree: tree, columns: try cursors.cursor(name).columns)
     case .execute(let name, _):
@@ -146,13 +147,22 @@ package final class StatementPlans {
   }
 
   /// Plans a statement that stands within another one, whose text this is.
-  package func inner(_ tree: Statement, text: String, declaredTypes: [UInt32] = []) async throws(SQLError)
+  package func inner(_ tree: Statement, text: String, declaredTypes: [UInt32] = [], onWait: () -> Void = {})
+    async throws(SQLError)
     -> PreparedCommand
   {
-    let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes)
+    let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes, onWait: onWait)
     return PreparedCommand(
       text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: analyzed.parameterTypes,
       columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
+  }
+
+  /// The query of DECLARE, which was planned with that statement unless something has changed since.
+  package func query(of declaration: CursorStatement.Declaration, in command: PreparedCommand) async throws(SQLError)
+    -> PreparedCommand
+  {
+    if let query = command.cursorQuery, valid(query) === query.analyzed { return query }
+    return try await inner(.select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
   }
 
   private func command(

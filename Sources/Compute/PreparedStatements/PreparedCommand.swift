@@ -37,6 +37,8 @@ package final class PreparedCommand: ParsedStatement {
   @LoopActor package var validAt: (catalogIndex: UInt64, contextVersion: UInt64)?
   /// `text` with parameters in place of `literals`.
   @LoopActor package var sharedText: String?
+  /// For DECLARE: its query.
+  @LoopActor package var cursorQuery: PreparedCommand?
   /// Where its plan came from, if the cache had it.
   @LoopActor package var cacheEntry: PlanCache.Entry?
   @LoopActor private var ownRoutes: PreparedRoutes?

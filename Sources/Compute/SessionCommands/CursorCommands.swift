@@ -62,9 +62,7 @@ package struct CursorCommands {
     guard runner.cursors.byName[declaration.name] == nil else {
       throw SQLError(.duplicateCursor, "cursor \"\(declaration.name)\" already exists")
     }
-    let query = try await runner.plans.inner(
-      .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
-    try await open(declaration, query, parameters, scope)
+    try await open(declaration, runner.plans.query(of: declaration, in: command), parameters, scope)
   }
 
   /// Opens a cursor for a FOR loop whose body could tell when the rows are computed. Returns its name; nil if the loop needs none.
