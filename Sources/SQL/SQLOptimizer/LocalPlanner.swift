@@ -19,7 +19,8 @@ struct LocalPlanner {
     }
     if shards.planned.count > 1 || !shards.planned.isEmpty && hasGiven, rewriter.rules.contains(.fetchByKeys) {
       let filters = PredicateCollector(rangeTable: rewriter.rangeTable, query: cut, rules: []).filters
-      links = JoinLinks(rangeTable: rewriter.rangeTable, query: cut, filters: filters).links
+      let found = JoinLinks(rangeTable: rewriter.rangeTable, query: cut, filters: filters)
+      links = found.links + found.printedLinks
     } else {
       links = []
     }

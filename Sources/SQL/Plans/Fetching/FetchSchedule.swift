@@ -27,6 +27,8 @@ package struct FetchSchedule {
   private static let growth = 8
   /// A search for less than this share of a column's values is cheaper than a scan.
   private static let rareShare = 0.1
+  /// For sending and loading a row, in rows of a scan.
+  private static let transferCost = 2.0
 
   private enum Extent: Equatable {
     case whole
@@ -214,16 +216,26 @@ package struct FetchSchedule {
     }
     if let (rows, cost) = estimate(input) {
       // A prefix that was too short suggests that the other inputs have few rows, whatever the estimates say.
-      let isSearched = narrowing.filter == .indexed && !narrowing.isIsland
-      if hasWidened, prefixRows != nil, rows <= TableLookup.fewRows || isSearched { return .few }
+      let hasCheapTrial = narrowing.mayBeSearched && !narrowing.isIsland
+      if hasWidened, prefixRows != nil, rows <= TableLookup.fewRows || hasCheapTrial { return .few }
       guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
-      // A long search for few rows waits until the prefix has grown to a like cost.
-      let isCheap = prefixRows.map { cost <= Double(max(Self.fewRows, $0 * Self.growth)) } == true
-      return rows <= Double(Self.fewRows) && isCheap ? .few : .many
+      // A long search waits until the prefix has grown to a like cost.
+      return prefixCost.map { cost <= $0 } == true ? .few : .many
     }
     if narrowing.isIsland || isBatched(input, usable) { return isNarrowed ? .largeButNarrowed : .large }
     if narrowing.filter == .indexed || few.contains(where: { $0.link.access <= .indexed }) { return .indexed }
     return isNarrowed ? .filtered : .unknown
+  }
+
+  /// The work for the prefix, whose own conditions may drop most rows that its index gives. nil without a prefix.
+  private var prefixCost: Double? {
+    guard let prefixRows, let narrowing = inputs.lazy.map(\.narrowing).first(where: { $0.prefix != nil }) else {
+      return nil
+    }
+    let least = Double(max(Self.fewRows, prefixRows * Self.growth))
+    guard let own = narrowing.estimate else { return least }
+    let walk = Double(prefixRows) * own.tableRows / own.rows * Narrowing.Access.indexed.cost
+    return max(least, narrowing.prefix?.isSorted == true ? own.cost : min(own.cost, walk))
   }
 
   private func isSelective(_ input: Int, _ usable: [Keys]) -> Bool {
@@ -260,7 +272,7 @@ package struct FetchSchedule {
   /// Without statistics, a table that others refer to by its key tends to be the smaller one, and so to narrow them. Without
   /// trials it is better to look its rows up.
   private func start(among candidates: [Int]) -> Int {
-    let costs = candidates.compactMap { estimate($0)?.cost }
+    let costs = candidates.compactMap(estimate).map { $0.cost + $0.rows * Self.transferCost }
     if costs.count == candidates.count, let best = costs.min().flatMap(costs.firstIndex) { return candidates[best] }
     let isReferred = { (input: Int) in self.inputs[input].narrowing.links.contains { $0.access == .unique } }
     return candidates.first { isReferred($0) == takesChances } ?? candidates[0]
@@ -359,7 +371,7 @@ package struct FetchSchedule {
       if usable.isEmpty { ordered = inputs[input].origin?.template.partsOfPrefix }
     } else if isTrial {
       let expected = estimate(input).map { Int(min($0.rows, Double(KeySet.maximumCount))) * Self.growth } ?? 0
-      let rows = max(Self.fewRows, prefixRows ?? min(expected, 2 * KeySet.maximumCount))
+      let rows = max(Self.fewRows, min(expected, Int(min(prefixCost ?? .infinity, Double(2 * KeySet.maximumCount)))))
       state.extent = .trial(max(rows / max(1, inputs[input].fragments?.count ?? 0), 50) + 1)
     }
     let fragments = narrowed(inputs[input], by: usable, searched: searched(usable, narrowing))
@@ -530,6 +542,12 @@ extension Narrowing.Link {
 
   /// - Parameter isSearched: whether SQLite may use an index for it.
   func condition(parameter: Int, isSearched: Bool) -> String {
-    "\(isSearched ? "" : "+")\(sql) IN (SELECT \(KeySet.keyText(type)) FROM json_each(?\(parameter)))"
+    var keys = "\(KeySet.keyText(type)) FROM json_each(?\(parameter))"
+    if convertsKeys {
+      // '07' is not the text of 7, and two batches must not find the same row.
+      let key = "CAST(value AS \(type.sqliteColumnType))"
+      keys = "\(key) FROM json_each(?\(parameter)) WHERE CAST(\(key) AS TEXT) = CAST(value AS TEXT)"
+    }
+    return "\(isSearched ? "" : "+")\(sql) IN (SELECT \(keys))"
   }
 }

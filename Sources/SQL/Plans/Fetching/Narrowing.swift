@@ -28,6 +28,8 @@ package struct Narrowing: Sendable {
     package var access: Access
     /// The table's rows divided by those with one key.
     package var spread: Double
+    /// Whether the column has integers and the source their texts, or the other way round.
+    package var convertsKeys = false
     /// Set if the column is a partition key.
     package var partitioning: (tree: PartitionTree, column: Int)?
     /// The global indexes that begin with the column.
@@ -51,6 +53,8 @@ package struct Narrowing: Sendable {
     package var offset: PlanParameter?
     /// Whether each of its rows gives at least one row of the result.
     package var keepsRows = false
+    /// Whether shards must sort all its rows, because no index has the order.
+    package var isSorted = false
 
     package init(sql: String, order: [MergeKey], limit: PlanParameter, offset: PlanParameter? = nil) {
       (self.sql, self.order, self.limit) = (sql, order, limit)
@@ -72,6 +76,8 @@ package struct Narrowing: Sendable {
 
   /// For the input's own conditions; nil if it has none.
   package var filter: Access?
+  /// Whether an index serves them, at least for some parameters.
+  package var mayBeSearched = false
   package var estimate: Estimate?
   /// An island does all its work before its first row, so a trial would not be cheap.
   package var isIsland = false

@@ -19,6 +19,8 @@ struct JoinLinks {
   private static let maximumLinks = 100
 
   private(set) var links: [Link] = []
+  /// Those of `id::text = name`, whose keys must be converted.
+  private(set) var printedLinks: [Link] = []
   private let rangeTable: RangeTable
   /// Entries of WITH that are not recursive, and how often each is named.
   private var commonTables: [Int: (query: Query, uses: Int)] = [:]
@@ -43,12 +45,13 @@ struct JoinLinks {
   /// The relations whose keys narrow a table, or the tables of a subquery, by this condition.
   func sources(of condition: TypedExpression, for relation: Int) -> Set<Int> {
     var single = self
-    single.links = []
+    (single.links, single.printedLinks) = ([], [])
     single.collect(condition, [relation])
     var (walker, tables) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
     walker.onRelation = { tables.insert($0) }
     walker.walk(relation: relation)
-    return Set(single.links.filter { tables.contains($0.column.relation) }.map(\.source.relation))
+    return Set(
+      (single.links + single.printedLinks).filter { tables.contains($0.column.relation) }.map(\.source.relation))
   }
 
   /// - Parameter relations: those whose rows are lost if the condition is not true for them.
@@ -57,6 +60,12 @@ struct JoinLinks {
     case .call(let call) where call.signature.isNativeEquality && call.arguments.count == 2:
       for (side, other) in zip(call.arguments, call.arguments.reversed()) {
         add(narrowed(side, among: relations), source(of: other))
+        guard let number = side.printedInteger, other.type.comparesLike(.text) else { continue }
+        for (own, given) in [(number, other), (other, number)] {
+          guard let source = source(of: given) else { continue }
+          printedLinks += narrowed(own, among: relations).filter { $0.relation != source.relation }
+            .map { Link(column: $0, source: source) }
+        }
       }
     case .quantified(let signature, isAll: false, let test, array: .subquery(let subquery)):
       guard signature.isNativeEquality, case .array = subquery.kind,

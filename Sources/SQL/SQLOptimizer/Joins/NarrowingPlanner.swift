@@ -39,6 +39,7 @@ struct NarrowingPlanner {
   private func own(_ input: Input) -> Narrowing {
     let tables = input.tables.compactMap(own)
     var narrowing = Narrowing(filter: tables.compactMap(\.filter).min())
+    narrowing.mayBeSearched = tables.contains(where: \.mayBeSearched)
     if tables.allSatisfy({ $0.estimate != nil }) {
       narrowing.estimate = tables.compactMap(\.estimate).max { $0.tableRows < $1.tableRows }
     }
@@ -53,6 +54,9 @@ struct NarrowingPlanner {
   private func own(_ id: Int) -> Narrowing? {
     guard let table = shards.filtered(id) else { return nil }
     var narrowing = Narrowing(filter: table.conjuncts.isEmpty ? nil : table.access)
+    narrowing.mayBeSearched =
+      table.access == .indexed
+      || table.conditions.contains { !$0.tests.isEmpty && shards.table(id)?.isSearched(by: $0.key) == true }
     guard table.estimates.isAnalyzed, case let own = table.estimate else { return narrowing }
     narrowing.estimate = Narrowing.Estimate(tableRows: table.estimates.rows, rows: own.rows, cost: own.work)
     return narrowing
@@ -84,6 +88,7 @@ struct NarrowingPlanner {
       name: column.name, type: column.type, access: access(index, of: id, filtered),
       spread: filtered.estimates.spread(index))
     let sourceType = rangeTable[link.source.relation].columns[link.source.index].type
+    planned.convertsKeys = sourceType.sqliteColumnType != column.type.sqliteColumnType
     guard shards.image.isDivided(table), KeyRangeBuilder.isStored(sourceType, like: column.type) else { return planned }
     let tree = PartitionTree(table.id, image: shards.image)
     if tree.prunedColumns.all.contains(index) { planned.partitioning = (tree, index) }
@@ -104,6 +109,7 @@ struct NarrowingPlanner {
       sql: items.isEmpty ? "" : " ORDER BY " + items.joined(separator: ", "),
       order: zip(keys, places).map { MergeKey($0, column: $1) }, limit: limit, offset: query.offset?.planParameter)
     prefix.keepsRows = keepsRows(of: id)
+    prefix.isSorted = keys.first.map { shards.table(id)?.isIndexed($0.expression) == false } ?? false
     return (place, prefix)
   }
 

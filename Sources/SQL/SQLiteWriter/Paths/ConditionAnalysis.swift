@@ -9,8 +9,6 @@ package struct ConditionAnalysis {
   private static let maximumConverted = 1000
   /// Nor is a longer list of rows divided into its columns, because a search tries all their combinations.
   private static let maximumRows = 64
-  /// That of varchar(20), which holds any integer.
-  private static let leastWholeModifier: Int32 = 24
   /// No time zone moves its clocks by more than this.
   private static let clockChangeMicroseconds = 25 * 3600 * 1_000_000
 
@@ -159,17 +157,10 @@ package struct ConditionAnalysis {
 
   /// `id::text = name` implies `id = name::int`. Generic foreign keys of ORMs join so.
   private func printed(_ key: TypedExpression, as text: TypedExpression) -> [KeyCondition] {
-    guard case .call(var call) = key.unwrapped, !key.type.isFolded, !text.type.isFolded else { return [] }
-    // A shorter varchar would cut off digits.
-    if call.signature.implementation == .sqlite("pg_modify_varchar"), call.type.modifier >= Self.leastWholeModifier,
-      case .call(let inner) = call.arguments[0].unwrapped
-    {
-      call = inner
+    guard let column = key.printedInteger, case .column(relation, _, let type) = column, !text.type.isFolded else {
+      return []
     }
-    guard call.isCast, [SQLType.text.oid, SQLType.varchar.oid].contains(call.type.oid),
-      case .column(relation, _, let type) = call.arguments[0], [.int2, .int4, .int8].contains(type)
-    else { return [] }
-    let (column, number) = (call.arguments[0], TypedExpression.inline("CAST($1 AS INTEGER)", [text], type))
+    let number = TypedExpression.inline("CAST($1 AS INTEGER)", [text], type)
     let sql = TypedExpression.Call(signature: .storedEquality(of: type), arguments: [column, number], type: .bool)
     return own(column, .equal, [number], .call(sql)).map { $0.implied() }
   }

@@ -90,6 +90,22 @@ extension TypedExpression {
     hasSubquery ? QueryWalker.outerRelations(of: self, rangeTable) : relations
   }
 
+  /// The column of `id::text`, if that is an integer.
+  package var printedInteger: TypedExpression? {
+    guard case .call(var call) = unwrapped, !type.isFolded else { return nil }
+    // That of varchar(20), which holds any integer.
+    let leastWholeModifier: Int32 = 24
+    if call.signature.implementation == .sqlite("pg_modify_varchar"), call.type.modifier >= leastWholeModifier,
+      case .call(let inner) = call.arguments[0].unwrapped
+    {
+      call = inner
+    }
+    guard call.isCast, [SQLType.text.oid, SQLType.varchar.oid].contains(call.type.oid),
+      case .column(_, _, let type) = call.arguments[0], [.int2, .int4, .int8].contains(type)
+    else { return nil }
+    return call.arguments[0]
+  }
+
   /// The operands of OR.
   var disjuncts: [TypedExpression] { if case .or(let items) = self { items.flatMap(\.disjuncts) } else { [self] } }
 

@@ -273,3 +273,8 @@ ANALYZE article, editor;
 SELECT reads_few('SELECT DISTINCT e.id FROM editor e JOIN article ON locker = e.id');
 --> [reads_few bool]
 --> t
+CREATE INDEX ON article ((id % 3000));
+--> CREATE INDEX
+SELECT reads_few('SELECT r.id FROM reply r JOIN article a ON a.id = r.sale WHERE a.id % 3000 = 7 ORDER BY r.id DESC LIMIT 5');
+--> [reads_few bool]
+--> t

@@ -88,3 +88,40 @@ SELECT * FROM history;
 --> [id int4 | score int4]
 --> 1 | 50
 --> 3 | 3
+-- Generic foreign keys compare the text of an integer.
+CREATE TABLE entry (id int PRIMARY KEY, object varchar(50));
+--> CREATE TABLE
+CREATE INDEX ON entry (object);
+--> CREATE INDEX
+INSERT INTO entry VALUES (1, '7'), (2, '07'), (3, '7x'), (4, '8'), (5, NULL), (6, ' 9'), (7, '7'), (8, '-4'), (9, '10.0');
+--> INSERT 0 9
+INSERT INTO post VALUES (-4, 0), (0, 0);
+--> INSERT 0 2
+SELECT e.id, p.id FROM entry e JOIN post p ON e.object = p.id::varchar(50);
+--> [id int4 | id int4]
+--> 1 | 7
+--> 4 | 8
+--> 7 | 7
+--> 8 | -4
+SELECT e.id, p.id FROM entry e LEFT JOIN post p ON p.id::text = e.object WHERE e.id < 5;
+--> [id int4 | id int4]
+--> 1 | 7
+--> 2 | NULL
+--> 3 | NULL
+--> 4 | 8
+SELECT p.id, e.id FROM post p LEFT JOIN entry e ON p.id::text = e.object WHERE p.id BETWEEN 6 AND 10;
+--> [id int4 | id int4]
+--> 10 | NULL
+--> 6 | NULL
+--> 7 | 1
+--> 7 | 7
+--> 8 | 4
+--> 9 | NULL
+SELECT id FROM post p WHERE score < 2 AND EXISTS (SELECT FROM entry WHERE object = p.id::text);
+--> [id int4]
+--> -4
+--> 7
+--> 8
+SELECT count(*) FROM entry e JOIN post p ON e.object = p.id::varchar(1);
+--> [count int8]
+--> 33
