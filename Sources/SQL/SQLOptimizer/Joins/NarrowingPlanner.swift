@@ -11,6 +11,9 @@ struct NarrowingPlanner {
     var tables: [Int]
   }
 
+  /// The share of a scan's work that remains if an index serves only some parameters, as for LIKE.
+  private static let likelySearchShare = 0.2
+
   let shards: ShardQueries
   let query: Query
   let links: [JoinLinks.Link]
@@ -58,7 +61,8 @@ struct NarrowingPlanner {
       table.access == .indexed
       || table.conditions.contains { !$0.tests.isEmpty && shards.table(id)?.isSearched(by: $0.key) == true }
     guard table.estimates.isAnalyzed, case let own = table.estimate else { return narrowing }
-    narrowing.estimate = Narrowing.Estimate(tableRows: table.estimates.rows, rows: own.rows, cost: own.work)
+    let cost = own.work * (narrowing.mayBeSearched && table.searchedRows == nil ? Self.likelySearchShare : 1)
+    narrowing.estimate = Narrowing.Estimate(tableRows: table.estimates.rows, rows: own.rows, cost: max(own.rows, cost))
     return narrowing
   }
 
