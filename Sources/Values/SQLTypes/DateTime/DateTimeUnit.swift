@@ -6,26 +6,16 @@ enum DateTimeUnit {
   case epoch
   case zone, zoneHour, zoneMinute
 
-  /// From a name in any letter case, of which only the first ten letters matter; nil for an unknown one.
+  /// Besides those of intervals.
+  private static let names = UnitNames<DateTimeUnit>([
+    .quarter: ["qtr", "quarter"], .dayOfWeek: ["dow"], .isoDayOfWeek: ["isodow"], .dayOfYear: ["doy"],
+    .isoYear: ["isoyear"], .julian: ["j", "jd", "julian"], .epoch: ["epoch"], .zone: ["timezone"],
+    .zoneHour: ["timezone_h"], .zoneMinute: ["timezone_m"],
+  ])
+
   init?(_ name: String) {
-    let word = lowercaseASCII(name)
-    if let unit = IntervalUnit(word) {
-      self = DateTimeUnit(unit)
-      return
-    }
-    switch word.prefix(10) {
-    case "qtr", "quarter": self = .quarter
-    case "dow": self = .dayOfWeek
-    case "isodow": self = .isoDayOfWeek
-    case "doy": self = .dayOfYear
-    case "isoyear": self = .isoYear
-    case "j", "jd", "julian": self = .julian
-    case "epoch": self = .epoch
-    case "timezone": self = .zone
-    case "timezone_h": self = .zoneHour
-    case "timezone_m": self = .zoneMinute
-    default: return nil
-    }
+    guard let unit = IntervalUnit(name).map(DateTimeUnit.init) ?? Self.names[name] else { return nil }
+    self = unit
   }
 
   private init(_ unit: IntervalUnit) {
@@ -68,5 +58,25 @@ enum DateTimeUnit {
     case .millennium: return 12_000
     default: return nil
     }
+  }
+}
+
+/// Finds a unit by its name in any letter case, of which only the first ten letters matter. Queries ask for each row, and
+/// comparing numbers is much quicker than comparing texts.
+struct UnitNames<Unit: Hashable & Sendable>: Sendable {
+  private let keys: [UInt128]
+  private let units: [Unit]
+
+  init(_ names: [Unit: [String]]) {
+    let pairs = names.flatMap { unit, words in words.map { (key: Self.key($0), unit: unit) } }
+    (keys, units) = (pairs.map(\.key), pairs.map(\.unit))
+  }
+
+  subscript(name: some StringProtocol) -> Unit? { keys.firstIndex(of: Self.key(name)).map { units[$0] } }
+
+  private static func key(_ name: some StringProtocol) -> UInt128 {
+    var key: UInt128 = 1
+    for byte in name.utf8 where key >> 80 == 0 { key = key << 8 | UInt128(lowercase(byte)) }
+    return key
   }
 }

@@ -49,23 +49,19 @@ enum IntervalUnit: UInt16 {
   case century = 1024
   case millennium = 2048
 
-  /// From a word in lower case; only its first ten letters matter.
+  private static let names = UnitNames<IntervalUnit>([
+    .microsecond: ["us", "usec", "usecs", "usecond", "useconds", "microsecon"],
+    .millisecond: ["ms", "msec", "msecs", "msecond", "mseconds", "millisecon"],
+    .second: ["s", "sec", "secs", "second", "seconds"], .minute: ["m", "min", "mins", "minute", "minutes"],
+    .hour: ["h", "hr", "hrs", "hour", "hours"], .day: ["d", "day", "days"], .week: ["w", "week", "weeks"],
+    .month: ["mon", "mons", "month", "months"], .year: ["y", "yr", "yrs", "year", "years"],
+    .decade: ["dec", "decs", "decade", "decades"], .century: ["c", "cent", "century", "centuries"],
+    .millennium: ["mil", "mils", "millennia", "millennium"],
+  ])
+
   init?(_ word: some StringProtocol) {
-    switch word.prefix(10) {
-    case "us", "usec", "usecs", "usecond", "useconds", "microsecon": self = .microsecond
-    case "ms", "msec", "msecs", "msecond", "mseconds", "millisecon": self = .millisecond
-    case "s", "sec", "secs", "second", "seconds": self = .second
-    case "m", "min", "mins", "minute", "minutes": self = .minute
-    case "h", "hr", "hrs", "hour", "hours": self = .hour
-    case "d", "day", "days": self = .day
-    case "w", "week", "weeks": self = .week
-    case "mon", "mons", "month", "months": self = .month
-    case "y", "yr", "yrs", "year", "years": self = .year
-    case "dec", "decs", "decade", "decades": self = .decade
-    case "c", "cent", "century", "centuries": self = .century
-    case "mil", "mils", "millennia", "millennium": self = .millennium
-    default: return nil
-    }
+    guard let unit = Self.names[word] else { return nil }
+    self = unit
   }
 
   /// The meaning of a number without a unit in an interval restricted to fields: the smallest of them.
