@@ -62,7 +62,7 @@ package final class SessionState: CatalogUser {
     didSet {
       cachedInfo = nil
       (cachedFormats, cachedShardSettings) = (nil, nil)
-      statementSettings = StatementSettings(settings)
+      statementSettings.follow(settings)
       settingsVersion += 1
       followRole()
       conversionIndex = nil

@@ -7,16 +7,20 @@ import TransactionModel
 /// manual, SET).
 package struct SessionSettings {
   /// Values set by SET, by lower-case name.
-  private var values: [ExactText: String] = [:]
+  private var values: [ExactText: String] = [:] { didSet { revision = Revision() } }
   /// Defaults from the startup packet, to which RESET returns.
-  package private(set) var defaults: [ExactText: String] = [:]
+  package private(set) var defaults: [ExactText: String] = [:] { didSet { revision = Revision() } }
   /// Values set by SET LOCAL.
-  private var local: [ExactText: String] = [:]
+  private var local: [ExactText: String] = [:] { didSet { revision = Revision() } }
   /// `values` before the transaction's first SET.
   private var saved: [ExactText: String]?
 
   /// The running functions that have an owner or settings of their own, with the values of SET LOCAL before them.
   private var functions: [(definer: String?, oid: UInt32?, former: [(name: String, value: String?)])] = []
+
+  /// Settings with the same one have the same values.
+  fileprivate final class Revision: Sendable {}
+  fileprivate private(set) var revision = Revision()
 
   package init() {}
 
@@ -172,7 +176,8 @@ package struct SessionSettings {
   /// - Returns: whether a value may have changed.
   package mutating func transactionEnded(isCommitted: Bool) -> Bool {
     guard belongToTransaction else { return false }
-    (local, functions) = ([:], [])
+    functions = []
+    if !local.isEmpty { local = [:] }
     if !isCommitted, let saved { values = saved }
     saved = nil
     return true
@@ -234,14 +239,22 @@ package struct StatementSettings {
   package let explainMilliseconds: Double
   package let transactionModes: TransactionModes
   package let isReplica: Bool
-  package let belongToTransaction: Bool
+  package private(set) var belongToTransaction: Bool
   package let workMemoryBytes: Int
   /// The planner's settings that differ from their defaults, as `name=value`.
   package let plannerSettings: [String]
   package let usesGlobalIndexes: Bool
   package let replicaReading: ReplicaReading?
+  private let revision: SessionSettings.Revision
+
+  /// Parses the values again only if they have changed. Each call of a SECURITY DEFINER function comes here.
+  package mutating func follow(_ settings: SessionSettings) {
+    if settings.revision !== revision { self = StatementSettings(settings) }
+    belongToTransaction = settings.belongToTransaction
+  }
 
   package init(_ settings: SessionSettings) {
+    revision = settings.revision
     (replicaReading, belongToTransaction) = (ReplicaReading(settings), settings.belongToTransaction)
     workMemoryBytes = settings.bytes("work_mem")
     plannerSettings = SettingTable.planner.compactMap { setting in
