@@ -118,7 +118,7 @@ package struct ClusterDirectory: Sendable {
 
   package func createFolders() throws {
     for folder in [path, certificates, path + "/run", path + "/log"] {
-      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+      try FileSystem.createDirectory(folder, permissions: 0o777)
     }
     chmod(path, 0o700)
   }

@@ -111,6 +111,20 @@ package enum FileSystem {
     try rename(temporary, path)
   }
 
+  /// Writes a file that a user has named, which may also be a pipe or a terminal. A regular file is durable on return.
+  package static func writeDurably(_ path: String, _ bytes: [UInt8]) throws(FileError) {
+    let descriptor = try openFile(path, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
+    defer { close(descriptor) }
+    try writeAll(descriptor, bytes, path)
+    var status = stat()
+    guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return }
+    guard fsync(descriptor) == 0 else { throw FileError("sync", path) }
+    // The name may be a link, such as /dev/stdout.
+    guard let real = realpath(path, nil) else { return }
+    defer { free(real) }
+    if case let folder = parent(String(cString: real)), access(folder, R_OK) == 0 { try syncDirectory(folder) }
+  }
+
   /// Renames and replaces what is at the new path; durable on return if both are in one directory.
   package static func rename(_ path: String, _ newPath: String) throws(FileError) {
     guard Glibc.rename(path, newPath) == 0 else { throw FileError("rename", path) }
@@ -131,7 +145,7 @@ package enum FileSystem {
     guard fsync(descriptor) == 0 else { throw FileError("sync", path) }
   }
 
-  /// Creates the directory and its missing parents; existing ones are not an error.
+  /// Creates the directory and its missing parents; durable on return. Existing ones are not an error.
   package static func createDirectory(_ path: String, permissions: UInt32 = 0o700) throws(FileError) {
     if isDirectory(path) { return }
     let above = parent(path)
@@ -139,6 +153,8 @@ package enum FileSystem {
     guard mkdir(path, permissions) == 0 || (errno == EEXIST && isDirectory(path)) else {
       throw FileError("create the directory", path)
     }
+    // A directory that may be written but not read cannot be synced.
+    if access(above, R_OK) == 0 { try syncDirectory(above) }
   }
 
   /// The names in the directory, sorted, without `.` and `..`.

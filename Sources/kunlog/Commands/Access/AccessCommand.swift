@@ -59,7 +59,7 @@ struct AccessTokenCreate: AsyncParsableCommand {
     let text = AccessToken.text(name: name, secret: SecureRandom.bytes(32))
     let token = AccessToken(name: name, role: role, expiresSeconds: end, token: text)
     // Write the file before the log knows the token: a token that nobody has would be useless.
-    if let output { try FileSystem.write(output, Array((text + "\n").utf8)) }
+    if let output { try FileSystem.writeDurably(output, Array((text + "\n").utf8)) }
     _ = try await client.append([.setSetting(name: token.settingName, value: token.settingValue)])
     if output == nil { print(text) }
   }

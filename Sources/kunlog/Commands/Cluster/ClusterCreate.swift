@@ -41,7 +41,8 @@ struct ClusterCreate: AsyncParsableCommand {
     var layout = ClusterLayout.empty()
     layout.machines = described.machines
     try directory.createFolders()
-    try FileSystem.write(directory.passwordFile, Array((ByteaText.hexadecimal(SecureRandom.bytes(12)) + "\n").utf8))
+    try FileSystem.atomicReplace(
+      directory.passwordFile, Array((ByteaText.hexadecimal(SecureRandom.bytes(12)) + "\n").utf8))
     try directory.create(layout)
     print("\(directory.path) has the keys of cluster \(described.name). Keep it safe, and keep a copy.")
     print(Self.nextSteps(layout, directory, file: description))

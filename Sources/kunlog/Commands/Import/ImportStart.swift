@@ -120,7 +120,7 @@ struct ImportStart: AsyncParsableCommand {
       let password = ProcessInfo.processInfo.environment[ServerAddress.passwordVariable]
     {
       plan.passwordFile = URL(fileURLWithPath: data).appending(path: plan.ownPasswordFile).path
-      try FileSystem.write(plan.passwordFile, Array(password.utf8))
+      try FileSystem.atomicReplace(plan.passwordFile, Array(password.utf8))
       savedPassword = plan.passwordFile
     }
     do throws(MetadataError) { _ = try await client.append([.stream(.planImport(plan))]) } catch {
