@@ -35,6 +35,8 @@ package struct ReplicaCore: Sendable, ~Copyable {
   // Applying.
   private var applyTarget: UInt64
   private var snapshotToRestore: SnapshotMetadata?
+  /// The write that resets the log to it. A state that is ahead of its log could not start.
+  private var resetSequence: UInt64 = 0
   private var isApplying = false
   /// When a follower applies what it has collected; `.max`: nothing is due.
   private var applyDeadline = UInt64.max
@@ -226,7 +228,7 @@ package struct ReplicaCore: Sendable, ~Copyable {
     case .installSnapshot(let metadata, let sequence):
       actions.append(.resetLog(metadata, sequence: sequence))
       // After damage to the log, the state may contain a later snapshot than this one.
-      if metadata.index > appliedIndex { snapshotToRestore = metadata }
+      if metadata.index > appliedIndex { (snapshotToRestore, resetSequence) = (metadata, sequence) }
       (applyTarget, applyDeadline) = (max(metadata.index, appliedIndex), .max)
       // The outputs of entries covered by the snapshot will never be known here.
       proposals.fail(.lostLeadership, &actions) { _, _ in false }
@@ -317,6 +319,7 @@ package struct ReplicaCore: Sendable, ~Copyable {
       delayed.removeAll { $0.after <= sequence }
     }
     step(.written(through: sequence))
+    if snapshotToRestore != nil { applyNext() }
   }
 
   private mutating func tick() {
@@ -371,6 +374,7 @@ package struct ReplicaCore: Sendable, ~Copyable {
   private mutating func applyNext() {
     guard !isApplying else { return }
     if let metadata = snapshotToRestore {
+      guard raft.writtenSequence >= resetSequence else { return }
       isApplying = true
       return actions.append(.restoreSnapshot(metadata))
     }

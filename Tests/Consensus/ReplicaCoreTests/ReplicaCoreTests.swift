@@ -164,7 +164,11 @@ struct ReplicaCoreTests {
     let newer = SnapshotMetadata(index: 20, term: 2, configuration: members)
     core.handle(.snapshotReceived(newer, from: 2, term: 2), atMilliseconds: 1_002)
     let later = core.takeActions()
-    #expect(later.contains(.restoreSnapshot(newer)))
+    // The state must not get ahead of the log on disk.
+    #expect(!later.contains(.restoreSnapshot(newer)))
+    for case .resetLog(newer, let sequence) in later { core.handle(.written(through: sequence), atMilliseconds: 1_003) }
+    let last = core.takeActions()
+    #expect(last.contains(.restoreSnapshot(newer)))
   }
 
   @Test("Collected entries that take several batches wait only once")
