@@ -263,6 +263,12 @@ groups:
         annotations:
           summary: '{{ $labels.node }} has set a table aside, because logged changes conflict with its rows'
           action: kunlog cluster status names it, and kunlog table recover brings it back.
+      - alert: KunlogDamagedPages
+        expr: increase(kunlog_storage_damaged_tablets_total[1h]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: '{{ $labels.node }} has found damaged pages in a table'
+          action: It fetches the table from another replica by itself. Check its disk; see docs/guides/repair.md.
       - alert: KunlogReplicasDiffer
         expr: kunlog_manager_differing_tablets > 0
         labels: {severity: page}

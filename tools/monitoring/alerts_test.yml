@@ -655,6 +655,21 @@ tests:
           - labels: '{alertname="KunlogTableSetAside"}'
             value: 1
 
+  - name: KunlogDamagedPages
+    interval: 10s
+    input_series:
+      - series: 'kunlog_storage_damaged_tablets_total{node="storage-1-1"}'
+        values: '0x12 1x12'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - labels: '{alertname="KunlogDamagedPages"}'
+            value: 1
+
   - name: KunlogReplicasDiffer
     interval: 10s
     input_series:

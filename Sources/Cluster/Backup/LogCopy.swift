@@ -11,6 +11,10 @@ package final class LogCopy: @unchecked Sendable {
   private var cutter = PieceCutter()
   private var entries = LogEntries()
   private var entryBytes = 0
+  /// The snapshot's pieces, also those that are still being stored.
+  private var pieceCount: UInt32 = 0
+  /// The tablet whose bytes come now, if it has pieces of its own.
+  private var tablet: BackupStep.Tablet?
   private var storing: OrderedJobs<(piece: BackupStep.Piece, isSnapshot: Bool)>
 
   package init(_ repository: Repository, continuing log: BackupStep.Log = BackupStep.Log()) {
@@ -24,6 +28,24 @@ package final class LogCopy: @unchecked Sendable {
     for piece in bytes.withUnsafeBytes({ cutter.add($0) }) { try store(piece, isSnapshot: true) }
   }
 
+  /// - Parameter known: its pieces in an earlier backup.
+  package func begin(_ start: Kunlog_Storage_V1_TabletStart, known: [BackupStep.Piece]) throws {
+    if tablet != nil || !start.stamp.isEmpty { try cut() }
+    guard !start.stamp.isEmpty else { return }
+    tablet = .with { ($0.id, $0.stamp, $0.firstPiece) = (start.id, start.stamp, pieceCount) }
+    guard start.isKnown else { return }
+    while try collect() {}
+    log.snapshot += known
+    pieceCount += UInt32(known.count)
+  }
+
+  private func cut() throws {
+    if case let rest = exchange(&cutter, with: PieceCutter()).rest, !rest.isEmpty { try store(rest, isSnapshot: true) }
+    guard var ended = tablet.take() else { return }
+    ended.pieceCount = pieceCount - ended.firstPiece
+    log.tablets.append(ended)
+  }
+
   package func add(_ entry: LogEntries.Entry) throws {
     entries.entries.append(entry)
     entryBytes += entry.payload.count
@@ -32,7 +54,7 @@ package final class LogCopy: @unchecked Sendable {
   }
 
   package func finish() throws -> BackupStep.Log {
-    if !cutter.rest.isEmpty { try store(cutter.rest, isSnapshot: true) }
+    try cut()
     if !entries.entries.isEmpty { try flush() }
     while try collect() {}
     return log
@@ -45,6 +67,7 @@ package final class LogCopy: @unchecked Sendable {
 
   private func store(_ bytes: [UInt8], isSnapshot: Bool) throws {
     if storing.isFull { try collect() }
+    if isSnapshot { pieceCount += 1 }
     storing.add { [repository] in (try repository.put(bytes), isSnapshot) }
   }
 

@@ -30,6 +30,8 @@ package final class Repository: Sendable {
   let jobs: Int
   /// Files that need not be written again.
   private let present = Mutex(Set<String>())
+  /// The shards of the step that has them.
+  private let reused = Mutex<[UInt32: BackupStep.Log]>([:])
   private let written = Atomic(0)
 
   package init(_ store: any BackupStore, key: BackupKey? = nil, jobs: Int = 1) {
@@ -44,6 +46,18 @@ package final class Repository: Sendable {
   package func reuse(_ step: BackupStep) throws {
     let names = Set(step.pieces.map(fileName)).intersection(try store.names())
     present.withLock { $0 = names }
+    reused.withLock { $0 = step.shards }
+  }
+
+  /// The tablets of that step whose pieces are all there, by their ids.
+  func reusableTablets(ofShard shard: UInt32) -> [UInt64: (stamp: String, pieces: [BackupStep.Piece])] {
+    guard let log = reused.withLock({ $0[shard] }) else { return [:] }
+    var tablets: [UInt64: (String, [BackupStep.Piece])] = [:]
+    for tablet in log.tablets {
+      let pieces = Array(log.snapshot.dropFirst(Int(tablet.firstPiece)).prefix(Int(tablet.pieceCount)))
+      if present.withLock({ $0.isSuperset(of: pieces.map(fileName)) }) { tablets[tablet.id] = (tablet.stamp, pieces) }
+    }
+    return tablets
   }
 
   // MARK: Pieces

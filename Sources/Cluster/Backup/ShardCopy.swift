@@ -31,21 +31,21 @@ package struct ShardCopy {
   ///   - bytesPerSecond: nil: as fast as it comes.
   ///   - progress: is told the length of each part, and that of the whole snapshot.
   package func snapshot(bytesPerSecond: Int?, progress: (Int, UInt64) -> Void) async throws -> BackupStep.Log {
-    var due = Loop.now
-    return try await fetch(BackupMethods.readSnapshot, BackupStep.Log()) { part in
+    let (pace, known) = (bytesPerSecond.map(BytePace.init), repository.reusableTablets(ofShard: request.shardID))
+    var request = request
+    request.knownTablets = known.mapValues(\.stamp)
+    return try await fetch(BackupMethods.readSnapshot, request, BackupStep.Log()) { part in
       progress(part.content.count, part.sizeBytes)
-      guard let bytesPerSecond else { return }
-      // Time that was lost is not made up in a burst.
-      due = max(due, Loop.now - 20_000_000) + UInt64(part.content.count * 1_000_000_000 / bytesPerSecond)
-      if case let now = Loop.now, due > now { try await loopSleep(milliseconds: Int((due - now) / 1_000_000)) }
+      try await pace?.wait(after: part.content.count)
     } add: { part, copy in
+      if part.hasTablet { try copy.begin(part.tablet, known: known[part.tablet.id]?.pieces ?? []) }
       try copy.add(snapshot: part.content, at: part.index)
     }
   }
 
   /// Adds the entries that follow.
   package func entries(after log: BackupStep.Log) async throws -> BackupStep.Log {
-    try await fetch(BackupMethods.readLog, log, seen: { _ in }) { part, copy in
+    try await fetch(BackupMethods.readLog, request, log, seen: { _ in }) { part, copy in
       for entry in part.entries { try copy.add(entry) }
     }
   }
@@ -66,7 +66,7 @@ package struct ShardCopy {
   }
 
   private func fetch<Part>(
-    _ method: RPCMethod<BackupMethods.Request, Part>, _ log: BackupStep.Log,
+    _ method: RPCMethod<BackupMethods.Request, Part>, _ request: BackupMethods.Request, _ log: BackupStep.Log,
     seen: @LoopActor (Part) async throws -> Void,
     add: @escaping @Sendable (Part, LogCopy) throws -> Void
   ) async throws -> BackupStep.Log {

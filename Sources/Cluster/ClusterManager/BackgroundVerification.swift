@@ -10,8 +10,6 @@ import RPC
 package final class BackgroundVerification {
   /// The setting with the least seconds between two rounds; 0: no rounds.
   package static let settingName = "failures.verify_seconds"
-  /// Before the first round. Files are most often changed while nodes are stopped.
-  private static let firstSeconds: UInt64 = 60
   /// A pause is at least this many times as long as the round before it, which reads all rows on all replicas.
   private static let pauseFactor: UInt64 = 20
 
@@ -21,7 +19,7 @@ package final class BackgroundVerification {
   private let logger = Logger(label: "manager")
   private var round: Task<Void, Never>?
   /// When the last round ended, or this manager started, and how long the round took; nanoseconds.
-  private var last: (end: UInt64, duration: UInt64?) = (Loop.now, nil)
+  private var last: (end: UInt64, duration: UInt64) = (Loop.now, 0)
   private var unrepaired: [ShardID: Set<TabletID>] = [:]
   private var verified: UInt64 = 0
   private var rebuilt: UInt64 = 0
@@ -40,9 +38,7 @@ package final class BackgroundVerification {
   /// Begins a round if one is due.
   func tick() {
     let seconds = Self.seconds(client.image)
-    let pause =
-      last.duration.map { max(seconds * 1_000_000_000, $0 * Self.pauseFactor) }
-      ?? min(seconds, Self.firstSeconds) * 1_000_000_000
+    let pause = max(seconds * 1_000_000_000, last.duration * Self.pauseFactor)
     guard round == nil, seconds > 0, Loop.now - last.end >= pause else { return }
     let start = Loop.now
     round = LoopActor.start {

@@ -31,6 +31,7 @@ struct ActivityTables {
     case "pg_statio_user_sequences", "pg_statio_all_sequences":
       rows = session.image.sequences.keys.sorted().compactMap { naming($0) }
     case "pg_stat_replication_slots": rows = session.image.streams.sortedSlots.map { ["slot_name": .text($0.name)] }
+    case "pg_stat_progress_create_index": rows = await indexBuilds()
     case "pg_stat_wal": rows = [[:]]
     default: return nil
     }
@@ -53,6 +54,40 @@ struct ActivityTables {
       naming(index.tableID)?.merging([
         "indexrelid": oid(index.id), "indexrelname": .text(index.name), "idx_scan": scans?.scans(of: index) ?? .null,
       ]) { $1 }
+    }
+  }
+
+  /// Indexes of large tables. One has no oid until it is built, and its rows are counted in steps of about 5 %.
+  private func indexBuilds() async -> [Row] {
+    let image = session.image
+    let builds = image.schemaChanges.open.values.filter { change in
+      change.plan.work.copies.contains { $0.indexes.contains { image.indexes[$0.id]?.name != $0.name } }
+    }
+    guard !builds.isEmpty else { return [] }
+    let sessions = await session.host.activity.allSessions(for: session)
+    return builds.sorted { $0.plan.id < $1.plan.id }.compactMap { change in
+      let work = change.plan.work
+      guard let owner = sessions.first(where: { SessionReference($0.name) == work.session }) else { return nil }
+      let row: Row = [
+        "pid": .integer(Int64(owner.pid)), "datid": oid(image.database(named: owner.database)?.id),
+        "datname": .text(owner.database),
+      ]
+      guard session.sees(owner.user) else { return row }
+      let done = work.copies.enumerated().map { place, copy in
+        Int(copy.rows) * max(0, min(work.stepsPerCopy, change.doneSteps - place * work.stepsPerCopy))
+          / work.stepsPerCopy
+      }
+      let isPartitioned = image.tables[change.plan.objectID]?.partitioning != nil
+      let numbers = [
+        "index_relid": 0, "lockers_total": 0, "lockers_done": 0, "current_locker_pid": 0, "blocks_total": 0,
+        "blocks_done": 0, "tuples_total": work.copies.reduce(0) { $0 + Int($1.rows) }, "tuples_done": done.reduce(0, +),
+        "partitions_total": isPartitioned ? work.copies.count : 0,
+        "partitions_done": isPartitioned ? min(work.copies.count, change.doneSteps / work.stepsPerCopy) : 0,
+      ]
+      let texts: Row = [
+        "relid": oid(change.plan.objectID), "command": .text("CREATE INDEX"), "phase": .text("building index"),
+      ]
+      return row.merging(texts) { $1 }.merging(numbers.mapValues { .integer(Int64($0)) }) { $1 }
     }
   }
 

@@ -24,6 +24,8 @@ package final class GroupAdmin<Machine: StateMachine> {
   package var drain: @LoopActor () async -> Bool = { true }
   /// Called afterwards, however it has ended.
   package var resume: @LoopActor () -> Void = {}
+  /// Why a member should not vote or lead yet, although it has the log; nil: it may.
+  package var objection: @LoopActor (UInt64) async -> String? = { _ in nil }
 
   /// - Parameter image: returns this node's image of the metadata log.
   package init(
@@ -78,6 +80,9 @@ package final class GroupAdmin<Machine: StateMachine> {
   private func change(
     _ request: Kunlog_Metadata_V1_ChangeMembersRequest, principal: String
   ) async throws -> ChangeResponse {
+    for case .promote(let node)? in request.changes.map(\.kind) where replica.isLeader {
+      if let reason = await objection(node) { return rejected(Rejection(.objectInUse, reason)) }
+    }
     // A leader that is new or was delayed has not heard from all members yet.
     for _ in 0..<25 where connectedStatus.members.contains(where: { $0.isAlive == false }) {
       try await loopSleep(milliseconds: 20)
@@ -153,6 +158,7 @@ package final class GroupAdmin<Machine: StateMachine> {
             ).wire
         }
       }
+      if let reason = await objection(node) { return .with { $0.rejected = Rejection(.objectInUse, reason).wire } }
     }
     let deadline = Loop.now + Self.catchUpNanoseconds
     while true {

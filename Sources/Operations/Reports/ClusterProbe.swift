@@ -105,6 +105,11 @@ package final class ClusterProbe {
         node.setAside = status.setAside.map { id in
           image.tablets[id].flatMap { image.tables[$0.tableID] }.map(image.commandArgument) ?? "tablet \(id)"
         }
+        if let first = status.wantedTablets.first {
+          node.warnings.append(
+            "\(node.name) has to fetch \(status.wantedTablets.count) of its \(status.tablets) tablets from other replicas, "
+              + "next that of \(image.tableName(of: first) ?? "a dropped table"). Its log says why, and how it goes.")
+        }
         if let shard, !status.awaitedNodes.isEmpty {
           node.outages.append(Self.fullsyncOutage(of: shard, awaiting: status.awaitedNodes, image))
         }

@@ -20,6 +20,7 @@ __attribute__((target("sse4.2"))) static inline unsigned kunlog_crc32c_update(
     unsigned state, const void *bytes, unsigned long count) {
   const unsigned char *next = (const unsigned char *)bytes;
   unsigned long long wide = state;
+#pragma clang loop unroll_count(16)
   for (; count >= 8; count -= 8, next += 8) {
     unsigned long long word;
     __builtin_memcpy(&word, next, 8);

@@ -15,6 +15,11 @@ static inline void kunlog_sqlite3_disable_optimizations(sqlite3 *db, unsigned ma
   sqlite3_test_control(SQLITE_TESTCTRL_OPTIMIZATIONS, db, mask);
 }
 
+// While the root page is not 0, CREATE TABLE declares an imposter for that B-tree: sqlite.org/imposter.html.
+static inline void kunlog_sqlite3_imposter(sqlite3 *db, int rootPage) {
+  sqlite3_test_control(SQLITE_TESTCTRL_IMPOSTER, db, "main", rootPage != 0, rootPage);
+}
+
 static inline int kunlog_sqlite3_db_config_lookaside(sqlite3 *db, int size, int count) {
   return sqlite3_db_config(db, SQLITE_DBCONFIG_LOOKASIDE, (void *)0, size, count);
 }

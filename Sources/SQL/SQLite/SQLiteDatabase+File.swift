@@ -2,13 +2,13 @@ import CSQLite
 
 // Reading a database's file while others write: sqlite.org/wal.html#concurrency.
 extension SQLiteDatabase {
-  /// Moves the write-ahead log into the file, without waiting; false if a part stays behind.
-  ///
-  /// No checkpoint goes beyond what a reader sees. So after true, the file is exactly what every open read transaction
-  /// sees, and stays so until they end.
-  package func checkpointWhole() -> Bool {
+  /// Moves the write-ahead log into the file, without waiting; false if a reader holds a part back.
+  package func checkpointWhole() throws(SQLiteError) -> Bool {
     var (frames, moved): (Int32, Int32) = (-1, -1)
     let result = sqlite3_wal_checkpoint_v2(handle.pointer, "main", SQLITE_CHECKPOINT_PASSIVE, &frames, &moved)
+    guard result == SQLITE_OK || result & 0xFF == SQLITE_BUSY else {
+      throw SQLiteError(handle: handle.pointer, result: result)
+    }
     return result == SQLITE_OK && frames >= 0 && moved == frames
   }
 

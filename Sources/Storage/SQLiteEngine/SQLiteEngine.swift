@@ -34,6 +34,9 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var checkWriteBack: @Sendable (String) throws(FileError) -> Void = { (path) throws(FileError) in
     try WriteBack.check(path)
   }
+  package typealias Sync = @Sendable (_ descriptor: Int32, _ path: String) throws(FileError) -> Void
+  /// Every sync of a checkpoint. Tests replace it to learn what a power cut would leave.
+  package var sync: Sync = { (descriptor, path) throws(FileError) in try WriteBack.sync(descriptor, path) }
   /// Settings for a storage process of the usual size.
   package init(directory: String, workers: Int = 3, maximumIdleConnections: Int = 64) {
     self.directory = directory
@@ -79,6 +82,12 @@ package final class SQLiteEngine: StorageEngine {
   let serializing = SerialGate()
   /// When each tablet last changed, on the loop's clock. Tablets that the kernel has written back since are removed.
   var changedAt: [TabletID: UInt64] = [:]
+  /// nil unless the tablets are durable.
+  var checkpoints: Checkpoints?
+  package internal(set) var wantedTablets: Set<TabletID> = []
+  package var onWanted: (@LoopActor ((tablet: TabletID, problem: String)?) -> Void)?
+  /// The tablet that is being fetched.
+  var replacing: TabletID?
   /// Entries that are applied in the background.
   let lanes = ApplyLanes()
   /// Incremented by each call of `accept` and by each snapshot, to tell which came first.
@@ -108,7 +117,7 @@ package final class SQLiteEngine: StorageEngine {
 
   package init(_ configuration: SQLiteEngineConfiguration) {
     reserveBytes = configuration.reserveBytes
-    directory = EngineDirectory(path: configuration.directory, checkWriteBack: configuration.checkWriteBack)
+    directory = EngineDirectory(configuration, remover)
     maximumRowBytes = configuration.maximumRowBytes
     maximumSnapshotMilliseconds = configuration.maximumSnapshotMilliseconds
     let closer = WorkerThread(name: "closer")
@@ -130,8 +139,15 @@ package final class SQLiteEngine: StorageEngine {
     }
     let directory = directory
     if directory.isFull { await useReserve() }
-    let (state, found) = try await withSpace { await workers.run { directory.open() } }
+    history.damage.handler = { [self] in noteDamage(of: $0, in: $1, page: $2) }
+    let contents = try await withSpace { await workers.run { directory.open() } }
+    let found = contents.tablets
     tablets = found
+    wantedTablets = Set(found.lazy.filter(\.value.isLost).map(\.key))
+    if let manifest = contents.manifest {
+      checkpoints = Checkpoints(self, manifest: manifest)
+      maker.addChecksums()
+    }
     notingChanges = Set(found.lazy.filter(\.value.notesChanges).map(\.key))
     highestIndex = found.values.map(\.appliedIndex).max() ?? 0
     history.beginning = .init(at: highestIndex)
@@ -144,7 +160,7 @@ package final class SQLiteEngine: StorageEngine {
       Task { await renewReserve() }
     }
     await renewReserve()
-    return state
+    return contents.state
   }
 
   /// On the loop's clock, which begins with the process.
@@ -158,13 +174,6 @@ package final class SQLiteEngine: StorageEngine {
     for transaction in transactions.values where transaction.lastSnapshot.map({ $0.since < time }) == true {
       end(transaction.id, SnapshotAge.exceeded)
     }
-  }
-
-  package func checkpoint(at index: UInt64, nodeState: [UInt8]) async throws(SQLError) {
-    let (directory, state) = (directory, EngineState(index: index, nodeState: nodeState))
-    if let storedTablets { return try await storedTablets.checkpoint(state) }
-    try await checkWriteBack()
-    try await onWorker { () throws(FileError) in try directory.writeCheckpoint(state) }
   }
 
   package func discard() async throws(SQLError) {
@@ -185,8 +194,10 @@ package final class SQLiteEngine: StorageEngine {
   package func statistics() async -> EngineStatistics {
     var (sizes, total) = await tabletSizes.measure(Array(tablets.keys), changedAt: changedAt, in: directory, workers)
     if let stored = rowStore?.sizes { (sizes, total) = (stored, stored.values.reduce(0, +)) }
-    return EngineStatistics(
+    var statistics = EngineStatistics(
       tablets: tablets.count, sizeBytes: total, openTransactions: transactions.count, sizes: sizes)
+    statistics.uncheckedTablets = directory.durable.filesWithoutChecksums
+    return statistics
   }
 
   package func occupancy(of tablet: TabletID) async -> TabletOccupancy? {
@@ -197,17 +208,18 @@ package final class SQLiteEngine: StorageEngine {
 
   package func close() async {
     sweeper?.cancel()
+    history.damage.handler = nil
     try? await lanes.settle(nil)
     await abandonShadows()
     await rollbackAll()
     await history.removeAll()
     history.oldestSnapshot = { .never }
     await pool.closeAll()
-    let (directory, maker) = (directory, maker)
-    // If this fails, the CLEAN file is missing, and the next start checks whether the files can be trusted.
-    _ = await workers.run {
+    isEnding = true
+    await workers.run { [directory, maker, isDurable] in
       maker.close()
-      try? directory.markClean()
+      // If this fails, the CLEAN file is missing, and the next start checks whether the files can be trusted.
+      if isDurable { directory.durable.close() } else { try? directory.markClean() }
     }
     remover.shutdown()
     workers.shutdown()

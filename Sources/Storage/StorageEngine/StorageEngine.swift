@@ -10,8 +10,8 @@ import StorageModel
 /// run in parallel, each with one request at a time. Writers lock the changed rows, or the whole tablet, until their
 /// transaction ends. Readers see committed rows and never wait for writers.
 ///
-/// Durability: only the shard's log is durable. With each change, and atomically with it, the engine records the log
-/// index that the tablet contains. So a replay after a crash applies every entry once.
+/// Durability: a start returns to the last checkpoint, and the shard's log has the rest. With each change, and atomically
+/// with it, the engine records the log index that the tablet contains. So a replay applies every entry once.
 @LoopActor
 package protocol StorageEngine: AnyObject {
   /// Opens the directory and returns its state. Throws if it has another format or cannot be read.
@@ -170,8 +170,20 @@ package protocol StorageEngine: AnyObject {
   var onSetAside: (@LoopActor (TabletID) -> Void)? { get set }
   /// Makes everything that waits for disk space fail, because the node is stopping.
   func stopWaiting()
-  /// Records that all entries up to `index` are applied, together with the node's own state at that index.
-  func checkpoint(at index: UInt64, nodeState: [UInt8]) async throws(SQLError)
+
+  // Checkpoints.
+
+  /// Whether checkpoints sync the tablets. Otherwise they outlast only the process, and snapshots must be copies.
+  var isDurable: Bool { get }
+  /// Switches that on for good, unless the rows are in a `RowStore`. Older programs then refuse the directory.
+  func makeDurable()
+  /// Whether durable tablets have changed since the last checkpoint, also without an entry.
+  var hasUnsyncedChanges: Bool { get }
+  /// Records the tablets as the accepted entries leave them, which must be those up to `index`, together with the node's own
+  /// state. Calls `onFixed` as soon as entries may be accepted again. One call at a time.
+  func checkpoint(at index: UInt64, nodeState: NodeStateSource, onFixed: @LoopActor () -> Void) async throws(SQLError)
+  /// Whether this error of a checkpoint or a snapshot means that the replica must not go on.
+  func isFatal(_ error: SQLError) -> Bool
 
   // Comparing and repairing single tablets.
 
@@ -179,28 +191,36 @@ package protocol StorageEngine: AnyObject {
   func conflicts(of tablet: TabletID, skipped: Int, limit: Int) async throws(SQLError) -> [TabletConflict]
   /// Keeps the tablets readable as the entries accepted so far leave them. No entry may be accepted until it returns.
   func fix(_ tablets: [TabletID]) async throws(SQLError) -> any FixedTablets
-  /// Replaces a tablet by the one in the snapshot that `fetch` writes to the given path. No entry may be accepted until
+  /// Tablets that should be fetched from another replica: lost ones, and those with a damaged page.
+  var wantedTablets: Set<TabletID> { get }
+  /// Called when that set grows, with the tablet and its problem; nil if a snapshot has named newer tablets.
+  var onWanted: (@LoopActor ((tablet: TabletID, problem: String)?) -> Void)? { get set }
+  /// Replaces a tablet by the one in the snapshot that `fetch` passes on. No entry may be accepted until
   /// `fetch` is called, and the snapshot must contain all earlier ones. Later entries for the tablet wait meanwhile. One
   /// call at a time; changes nothing if it throws.
-  func replace(_ tablet: TabletID, fetch: @LoopActor (String) async throws(SQLError) -> Void) async throws(SQLError)
+  func replace(_ tablet: TabletID, fetch: @LoopActor (SnapshotSink) async throws(SQLError) -> Void)
+    async throws(SQLError)
 
   // The state as a whole.
 
-  /// Writes the tablets' present content, which must be that of `index`, and the node's state to a file. Calls
-  /// `onFixed` as soon as entries may be applied again.
+  /// Writes a snapshot of the tablets' present content, which must be that of `index`, and of the node's state. Calls
+  /// `onFixed` as soon as entries may be applied again. For durable tablets it is a checkpoint, and the file only lists them.
   func writeSnapshot(
     to path: String, index: UInt64, nodeState: [UInt8], isCompressed: Bool, onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError)
   /// The size that such a file would have without compression; nil if it is not compressed.
   func stateBytes(inSnapshot path: String) async -> Int?
-  /// Passes on the bytes of such a file without compression, a part at a time. `scratch` is a path for the copy of one tablet, if it needs one.
+  /// Passes on a snapshot with the tablets' bytes, a part at a time.
   ///
-  /// - Parameter only: the tablets to put into it; nil: all.
+  /// - Parameters:
+  ///   - only: the tablets to put into it; nil: all.
+  ///   - isNeeded: asked before each tablet. False leaves its bytes out, which the reader must then supply.
   func readSnapshot(
-    of only: [TabletID]?, index: UInt64, nodeState: [UInt8], scratch: String, onFixed: @escaping @LoopActor () -> Void,
-    into take: SnapshotSink
+    of only: [TabletID]?, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void,
+    isNeeded: @LoopActor (SnapshotTablet) async throws(SQLError) -> Bool, into take: SnapshotSink
   ) async throws(SQLError)
-  /// Replaces all tablets by those in the file and returns its state. Changes nothing if the file is damaged.
+  /// Replaces all tablets by those of the snapshot and returns its state. Changes nothing if the file is damaged. If the file
+  /// only lists them, those that this replica lacks are lost until they are fetched.
   func restoreSnapshot(from path: String) async throws(SQLError) -> EngineState
   /// Deletes everything. The next start begins at index 0.
   func discard() async throws(SQLError)
@@ -208,7 +228,7 @@ package protocol StorageEngine: AnyObject {
   func statistics() async -> EngineStatistics
   /// For the statistics views.
   var scanCounters: ScanCounters { get }
-  /// Rolls back all transactions, syncs the tablets and closes.
+  /// Rolls back all transactions and closes.
   func close() async
 }
 
@@ -273,105 +293,6 @@ package enum EngineSpace: Sendable, Hashable {
   case waits
   /// There is space again.
   case hasSpace
-}
-
-/// The state of an engine's directory or of a snapshot.
-package struct EngineState: Sendable, Hashable {
-  /// All entries up to this index are contained; 0: none.
-  package var index: UInt64
-  /// The node's own state at `index`, as passed to `checkpoint`.
-  package var nodeState: [UInt8]
-  package init(index: UInt64, nodeState: [UInt8]) {
-    self.index = index
-    self.nodeState = nodeState
-  }
-}
-
-/// What is needed of a tablet to compare it with the metadata.
-package struct TabletSummary: Sendable, Hashable {
-  /// Indexes other than the primary key.
-  package var indexes: Set<ObjectID>
-  /// Incremented by each TRUNCATE.
-  package var generation: UInt64
-  /// The last log entry that changed it.
-  package var appliedIndex: UInt64
-  /// `TableDefinition.definitionIndex` of its table.
-  package var definitionIndex: UInt64
-  /// Definitions that the engine has refused, with the reasons; the same on every replica. The tablet is unusable until
-  /// they are dropped. They count as created, so that they are not tried again and again.
-  package var refusals: [TabletPart: String]
-  /// Whether it listed its changes for a copy (`TabletChange.beginShadow`) when it was opened.
-  package var notesChanges = false
-  /// Whether another version of ICU has sorted some of its indexes. The engine mends that before it uses the tablet.
-  package var hasOutdatedOrder = false
-  /// How many `TabletConflict`s it has. With any, the tablet is set aside.
-  package var conflicts = 0
-  /// Whether statements may read and write it.
-  package var isUsable: Bool { refusals.isEmpty && conflicts == 0 }
-  package init(
-    indexes: Set<ObjectID>, generation: UInt64, appliedIndex: UInt64, definitionIndex: UInt64 = 0,
-    refusals: [TabletPart: String] = [:]
-  ) {
-    self.indexes = indexes
-    self.generation = generation
-    self.appliedIndex = appliedIndex
-    self.definitionIndex = definitionIndex
-    self.refusals = refusals
-  }
-
-  /// Whether the tablet has this definition of its table, and exactly these indexes.
-  package func isDefined(as table: TableDefinition, _ all: [IndexDefinition]) -> Bool {
-    definitionIndex == table.definitionIndex && indexes == Set(all.filter { !$0.isRowKey }.map(\.id))
-  }
-}
-
-/// A replica's copy of a tablet's rows for the definition that its table is to get.
-package struct TabletShadow: Sendable, Equatable {
-  /// The rows copied so far.
-  package var rows: UInt64 = 0
-  /// All rows are copied, and the copy follows the tablet closely.
-  package var isReady = false
-  /// Why the rows do not fit the definition, or cannot be copied.
-  package var failure: SQLError?
-  package init(rows: UInt64 = 0, isReady: Bool = false, failure: SQLError? = nil) {
-    self.rows = rows
-    self.isReady = isReady
-    self.failure = failure
-  }
-}
-
-/// A part of a tablet's definition that an engine can refuse.
-package enum TabletPart: Sendable, Hashable {
-  case table
-  case index(ObjectID)
-}
-
-extension TabletSummary {
-  /// The error for statements on a tablet that is set aside (XX001) or has refused definitions (58000); nil if it is
-  /// usable.
-  ///
-  /// - Parameters:
-  ///   - table: the table's name in the metadata.
-  ///   - index: finds the name of an index.
-  package func refusal(of table: String, index: (ObjectID) -> String?) -> SQLError? {
-    if conflicts > 0 {
-      return SQLError(
-        .dataCorrupted, "table \"\(table)\" is set aside: committed changes conflict with its rows",
-        detail: "Changes that were not applied: \(conflicts). All others are in the table.",
-        hint: "An operator lists them and brings the table back with kunlog table recover.", table: table)
-    }
-    if let reason = refusals[.table] {
-      return SQLError(
-        .systemError, "table \"\(table)\" cannot be used: the storage engine refused its definition", detail: reason,
-        hint: "Drop the table.", table: table)
-    }
-    let indexes = refusals.keys.compactMap { if case .index(let id) = $0 { id } else { nil } }
-    guard let id = indexes.min(), let reason = refusals[.index(id)] else { return nil }
-    let name = index(id) ?? "\(id)"
-    return SQLError(
-      .systemError, "table \"\(table)\" cannot be used: the storage engine refused the definition of index \"\(name)\"",
-      detail: reason, hint: "Drop the index.", table: table)
-  }
 }
 
 /// The tablets that a transaction has locked and the one that it waits for.
@@ -510,6 +431,8 @@ package struct EngineStatistics: Sendable, Hashable {
   package var openTransactions: Int
   /// Sizes of the tablets' files, without temporary files beside them.
   package var sizes: [TabletID: UInt64]
+  /// Durable tablets whose pages have no checksums.
+  package var uncheckedTablets = 0
   package init(tablets: Int, sizeBytes: UInt64, openTransactions: Int, sizes: [TabletID: UInt64] = [:]) {
     self.tablets = tablets
     self.sizeBytes = sizeBytes
@@ -517,6 +440,3 @@ package struct EngineStatistics: Sendable, Hashable {
     self.sizes = sizes
   }
 }
-
-/// Takes the next bytes of a snapshot.
-package typealias SnapshotSink = @LoopActor ([UInt8]) async throws(SQLError) -> Void

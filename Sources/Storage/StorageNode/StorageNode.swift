@@ -29,6 +29,7 @@ package final class StorageNode {
   private var members: ShardMembers?
   private var shadows: ShadowKeeper?
   private(set) var space: SpaceKeeper?
+  private(set) var repair: TabletRepair?
   /// Whether its engine waits for disk space.
   private(set) var isWaitingForSpace = false
   /// Whether the node has stopped because it, or its shard, was removed from the cluster.
@@ -126,16 +127,17 @@ package final class StorageNode {
     let (service, shadows) = assemble(
       machine, replica, fullsync: FullsyncGate(configuration.shardID, feed: feed, replica: replica))
     let members = try ShardMembers(configuration, replica: replica, feed: feed)
-    members.register(at: server, service)
+    let repair = TabletRepair(service, replica, logger: logger)
+    members.register(at: server, service, repair)
     members.onRemoval = { [weak self] in self?.noteRemoval($0) }
     members.onFailure = { [weak self] in self?.onFailure?($0) }
     replica.onFailure = { [weak self] error in self?.onFailure?("\(error)") }
     machine.onFailure = { [weak self] in self?.onFailure?($0) }
     let space = SpaceKeeper(service, replica, shadows, logger: logger)
     space.register(on: server)
-    BackupSource(service).register(on: server)
-    TabletService(service, replica, logger: logger).register(on: server)
-    (self.replica, self.members, self.space) = (replica, members, space)
+    BackupSource(service, replica).register(on: server)
+    TabletService(service, replica, repair).register(on: server)
+    (self.replica, self.members, self.space, self.repair) = (replica, members, space, repair)
     do {
       // Start the replica first: it registers its service, which other members need as soon as the server listens.
       try await replica.start()
@@ -158,6 +160,7 @@ package final class StorageNode {
     }
     members.begin()
     space.start()
+    repair.start()
   }
 
   /// Ends the node, because it or its shard was removed from the cluster.
@@ -197,6 +200,7 @@ package final class StorageNode {
     members?.stop()
     shadows?.stop()
     space?.stop()
+    repair?.stop()
     if isLeader { try? await replica?.transferLeadership() }
     server.health.set(StorageMethods.service, .notServing)
     await service?.stop()

@@ -139,15 +139,18 @@ final class Cluster {
   }
 
   /// Waits until moves have left nothing behind, and all replicas of each shard hold the same rows.
-  ///
-  /// - Parameter comparingRows: false while clients write, because replicas then differ for a moment.
-  func waitUntilReplicasAgree(comparingRows: Bool = true) throws {
+  func waitUntilReplicasAgree() throws {
     struct Leftovers: Codable { var problems: [String] }
     var problems: [String] = []
-    try waitUntil("replicas agree: \(problems)") {
+    try waitUntil("nothing is left behind: \(problems)") {
       let text = try Program.script("leftovers", "--data", data)
       problems = try JSONDecoder().decode(Leftovers.self, from: Data(text.utf8)).problems
-      return problems.allSatisfy { !comparingRows && $0.contains("rows of") }
+      return problems.isEmpty
+    }
+    try waitUntil("all replicas are compared") {
+      let verified = try Program.run(Program.kunlog, ["shard", "verify", "--data", data])
+      try #require(!verified.output.contains("with checksum"), "\(verified.output)")
+      return verified.status == 0
     }
   }
 

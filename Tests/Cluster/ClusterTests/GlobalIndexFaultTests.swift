@@ -41,17 +41,9 @@ extension FirstLane {
       let cluster = try Cluster()
       try split(cluster, isGlobal: true)
       let tablet = try cluster.query("SELECT tablet FROM kunlog.pieces WHERE bound = '50 <= id'")
-      let script = """
-        import glob, sqlite3, sys
-        for file in glob.glob(sys.argv[1]):
-            database = sqlite3.connect(file)
-            database.create_function("pg_lower", 1, str.lower, deterministic=True)
-            database.executescript("UPDATE t\(tablet) SET email = 'USER1' WHERE id = 100")
-        """
       try cluster.stop()
       let files = "\(cluster.data)/storage-*/tablets/tablets/t\(tablet)*.sqlite"
-      let damaged = try Program.run(Program.python, ["-c", script, files])
-      try #require(damaged.status == 0, "\(damaged.errors)")
+      _ = try Program.script("edit_tablet", files, "UPDATE t\(tablet) SET email = 'USER1' WHERE id = 100")
       try cluster.start()
       let found = try Program.run(Program.kunlog, ["shard", "verify", "--data", cluster.data])
       #expect(found.status == 1 && found.output.contains("entries do not match"), "\(found)")

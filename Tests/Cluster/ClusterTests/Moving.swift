@@ -71,7 +71,8 @@ enum Moving {
   static func tabletFiles(_ cluster: Cluster, shard: Int) throws -> [[String]] {
     try (1...3).map { replica in
       let folder = "\(cluster.data)/storage-\(shard)-\(replica)/tablets/tablets"
-      return try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".sqlite") }.sorted()
+      return try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".sqlite") }
+        .map { $0.replacing(/-\d+/, with: "") }.sorted()
     }
   }
 

@@ -116,7 +116,7 @@ extension FirstLane {
       try settled(cluster, "\(victim) at \(step)")
       try cluster.waitUntilBack(name, after: pid)
       if let id = try resting(cluster) { try cluster.kunlog(["migration", "complete", id] + data) }
-      try cluster.waitUntilReplicasAgree(comparingRows: false)
+      try cluster.waitUntilReplicasAgree()
     }
 
     @Test(

@@ -11,13 +11,10 @@ extension FirstLane {
 
     /// Changes the file of the table `other` on stopped replicas of shard 1.
     private func byHand(_ cluster: Cluster, _ changes: [Int: String]) throws {
-      let script =
-        "import glob, sqlite3, sys; [f] = glob.glob(sys.argv[1]); sqlite3.connect(f).executescript(sys.argv[2])"
       try cluster.stop()
       for (replica, sql) in changes {
         let file = "\(cluster.data)/storage-1-\(replica)/tablets/tablets/t1*.sqlite"
-        let result = try Program.run(Program.python, ["-c", script, file, sql])
-        try #require(result.status == 0, "\(result.errors)")
+        _ = try Program.script("edit_tablet", file, sql)
       }
       try cluster.start()
     }
@@ -57,6 +54,29 @@ extension FirstLane {
       try waitUntil("the log tells of both rebuilds") {
         try command(cluster, "log", "show", "--kind", "NoteRecorded").output.ranges(of: "It was rebuilt on").count == 2
       }
+    }
+
+    @Test("A leader with a flipped bit refuses the row, hands over, and fetches the tablet by itself", .turn(2))
+    func fetching() throws {
+      let cluster = try Cluster()
+      _ = try cluster.query(
+        """
+        CREATE TABLE still (id int PRIMARY KEY, owner text) WITH (shard = 1); INSERT INTO still VALUES (1, 'the-owner');
+        """)
+      try cluster.waitUntilReplicasAgree()
+      try cluster.stop()
+      let file = URL(filePath: "\(cluster.data)/storage-1-1/tablets/tablets/t1.sqlite")
+      var bytes = try Data(contentsOf: file)
+      bytes[try #require(bytes.firstRange(of: Data("the-owner".utf8))).lowerBound] ^= 1
+      try bytes.write(to: file)
+      try cluster.start()
+      try cluster.kunlog(["shard", "transfer", "1", "--to", "storage-1-1", "--data", cluster.data])
+      let first = try cluster.psql("SELECT owner FROM still")
+      #expect(first.errors.contains("file is damaged"), "\(first)")
+      try waitUntil("it is repaired") {
+        text(ofFile: cluster.data + "/log/storage-1-1.log").contains("fetched tablet 1 ")
+      }
+      #expect(try cluster.query("SELECT owner FROM still") == "the-owner")
     }
   }
 }

@@ -34,6 +34,39 @@ final class EngineFixture {
   @discardableResult
   func open() async throws -> EngineState { try await engine.open() }
 
+  /// As at feature level 30.
+  static func durable(_ change: (inout SQLiteEngineConfiguration) -> Void = { _ in }) async throws -> EngineFixture {
+    let fixture = EngineFixture(change)
+    try await fixture.open()
+    fixture.engine.makeDurable()
+    try await fixture.checkpoint()
+    return fixture
+  }
+
+  func checkpoint() async throws { try await engine.checkpoint(at: index, nodeState: []) }
+
+  func apply(_ change: TabletChange) async throws {
+    index += 1
+    try await engine.apply([.schema([change], index: index)])
+  }
+
+  /// What `shard verify` compares. It includes SQLite's check of the whole file.
+  func checksum(_ tablet: UInt64) async throws -> TabletChecksum {
+    let fixed = try await engine.fix([TabletID(rawValue: tablet)])
+    let checksum = try await fixed.checksum(of: TabletID(rawValue: tablet))
+    await fixed.close()
+    return checksum
+  }
+
+  /// Replaces a tablet by that of another engine.
+  func fetch(_ tablet: UInt64, from other: EngineFixture) async throws {
+    let id = TabletID(rawValue: tablet)
+    try await engine.replace(id) { (take) async throws(SQLError) in
+      try await other.engine.readSnapshot(
+        of: [id], index: other.index, nodeState: [], onFixed: {}, isNeeded: { _ in true }, into: take)
+    }
+  }
+
   /// Opens the directory again, as after a process that ended without closing the engine.
   func reopenUnclosed() async throws -> EngineState {
     engine = Self.make(directory)
@@ -152,6 +185,12 @@ final class EngineFixture {
     let id = try begin()
     try await write(sql, tablet, in: id, rows: rows)
     return try await commit(id)
+  }
+}
+
+extension StorageEngine {
+  func checkpoint(at index: UInt64, nodeState: [UInt8]) async throws(SQLError) {
+    try await checkpoint(at: index, nodeState: { nodeState }, onFixed: {})
   }
 }
 

@@ -24,12 +24,7 @@ struct RepairTests {
     return fixture
   }
 
-  private func checksum(_ fixture: EngineFixture) async throws -> TabletChecksum {
-    let fixed = try await fixture.engine.fix([one])
-    let checksum = try await fixed.checksum(of: one)
-    await fixed.close()
-    return checksum
-  }
+  private func checksum(_ fixture: EngineFixture) async throws -> TabletChecksum { try await fixture.checksum(1) }
 
   /// Changes the file of tablet 1 while the engine is closed.
   private func byHand(_ fixture: EngineFixture, _ change: (String) throws -> Void) async throws -> EngineState {
@@ -97,13 +92,13 @@ struct RepairTests {
     let (fixture, other) = (try await replica(), try await replica())
     _ = try await byHand(fixture) { try SQLiteDatabase(.file($0)).execute(sql) }
     #expect(try await checksum(fixture) != checksum(other))
-    try await fixture.engine.replace(one) { (path) async throws(SQLError) in
+    try await fixture.engine.replace(one) { (take) async throws(SQLError) in
       do {
         for id in [3, 4] {
           // The snapshot contains the first of these entries, and not the second.
           if id == 4 {
-            try await other.engine.writeSnapshot(
-              to: path, index: other.index, nodeState: [], isCompressed: true, onFixed: {})
+            try await other.engine.readSnapshot(
+              of: [one], index: other.index, nodeState: [], onFixed: {}, isNeeded: { _ in true }, into: take)
           }
           let changes = try await other.writeAlone("INSERT INTO t1 VALUES (\(id), 'new \(id)', 0)", 1)
           try await fixture.engine.accept([.changes(changes, index: other.index)])

@@ -128,7 +128,8 @@ struct ReplicationTests {
     while try await reader.next(limitBytes: 1 << 20) != nil {}
     #expect(reader.count == 400)
     reader.close()
-    while try Self.openBytes(under: fixture.directory) > 0 { try await loopSleep(milliseconds: 10) }
+    for _ in 0..<6000 where try Self.openBytes(under: fixture.directory) > 0 { try await loopSleep(milliseconds: 10) }
+    #expect(try Self.openBytes(under: fixture.directory) == 0)
     await fixture.finish()
   }
 
@@ -284,35 +285,25 @@ struct ReplicationTests {
     for fixture in [source, target] { await fixture.finish() }
   }
 
-  @Test(
-    "A tablet that is rewritten while its bytes are read is copied first only behind an older reader",
-    arguments: [false, true])
-  func streamedSnapshot(hasOlderReader: Bool) async throws {
-    let (source, target) = (EngineFixture(), EngineFixture())
-    try await source.open()
-    try await target.open()
+  @Test("A tablet's bytes stay those of one moment while it is rewritten and checkpoints go on")
+  func streamedSnapshot() async throws {
+    let (source, target) = (try await EngineFixture.durable(), try await EngineFixture.durable())
     try await source.createAccounts(1)
-    let tablet = TabletID(rawValue: 1)
-    let older = try TabletConnection(
-      path: #require(source.engine as? SQLiteEngine).directory.tabletPath(tablet), tablet: tablet, purpose: .reader)
-    if hasOlderReader { try older.beginSnapshot() }
     try await source.writeAlone(
       "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300) "
         + "INSERT INTO t1 (id, name) SELECT i, 'a' || i || printf('%.3000c', 'x') FROM n", 1)
-    let (path, scratch) = ("\(source.directory)/snapshot", "\(source.directory)/copy")
-    var (parts, wasCopied) = ([[UInt8]](), false)
+    var parts: [[UInt8]] = []
     try await source.engine.readSnapshot(
-      of: nil, index: source.index, nodeState: [], scratch: scratch, onFixed: {},
+      of: nil, index: source.index, nodeState: [], onFixed: {}, isNeeded: { _ in true },
       into: { bytes in
         parts.append(bytes)
-        wasCopied = wasCopied || FileSystem.exists(scratch)
         await #expect(throws: Never.self) {
           try await source.writeAlone("UPDATE t1 SET name = 'b' || name", 1)
-          if !hasOlderReader { _ = try older.database().checkpointWhole() }
+          try await source.checkpoint()
         }
       })
-    older.close()
-    #expect(parts.count > 3 && wasCopied == hasOlderReader && !FileSystem.exists(scratch))
+    #expect(parts.count > 3)
+    let path = "\(source.directory)/snapshot"
     try FileSystem.write(path, Array(parts.joined()))
     _ = try await target.engine.restoreSnapshot(from: path)
     #expect(

@@ -19,9 +19,10 @@ struct ShadowTests {
       parts: [IndexDefinition.Part(column: column)], isUnique: isUnique)
   }
 
-  private static func fixture(keyed: Bool = true) async throws -> EngineFixture {
+  private static func fixture(keyed: Bool = true, isDurable: Bool = false) async throws -> EngineFixture {
     let fixture = EngineFixture()
     try await fixture.open()
+    if isDurable { fixture.engine.makeDurable() }
     try await fixture.createAccounts(1, keyed: keyed, uniqueName: false)
     let id = try fixture.begin()
     try await fixture.write(
@@ -29,11 +30,6 @@ struct ShadowTests {
       rows: (1...rows).map { [.integer(Int64($0 * 2)), .text("n\($0)"), .integer(Int64($0 % 100))] })
     try await fixture.commit(id)
     return fixture
-  }
-
-  private static func apply(_ change: TabletChange, _ fixture: EngineFixture) async throws {
-    fixture.index += 1
-    try await fixture.engine.apply([.schema([change], index: fixture.index)])
   }
 
   /// New, changed and deleted rows, and rows with other keys.
@@ -90,7 +86,7 @@ struct ShadowTests {
     if form == 1 { table.definitionIndex = 51 }
     let indexes = [form == 0 ? EngineFixture.primaryKey : Self.keyedByName, Self.index(20010, on: 3)]
     let change = TabletChange.alter(Self.tablet, table, indexes: indexes)
-    try await Self.apply(.beginShadow(Self.tablet, table, indexes: indexes), copied)
+    try await copied.apply(.beginShadow(Self.tablet, table, indexes: indexes))
     for round in 1...40 {
       try await Self.disturb(copied, round)
       try await Self.disturb(plain, round)
@@ -100,8 +96,8 @@ struct ShadowTests {
       try await Self.disturb(copied, round)
       try await Self.disturb(plain, round)
     }
-    try await Self.apply(change, copied)
-    try await Self.apply(change, plain)
+    try await copied.apply(change)
+    try await plain.apply(change)
     let expected = try await Self.content(plain, table.definitionIndex)
     #expect(expected.count > Self.rows - 10)
     #expect(try await Self.content(copied, table.definitionIndex) == expected)
@@ -120,10 +116,10 @@ struct ShadowTests {
   @Test func `An index that got another number than its copy expected is taken from it`() async throws {
     let fixture = try await Self.fixture()
     let indexes = [EngineFixture.primaryKey, Self.index(20010, on: 3)]
-    try await Self.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: indexes), fixture)
+    try await fixture.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: indexes))
     try await Self.untilReady(fixture)
     try await Self.disturb(fixture, 1)
-    try await Self.apply(.createIndex(Self.tablet, EngineFixture.accounts, Self.index(20044, on: 3)), fixture)
+    try await fixture.apply(.createIndex(Self.tablet, EngineFixture.accounts, Self.index(20044, on: 3)))
     #expect(FileSystem.exists("\(fixture.directory)/tablets/t1-1.sqlite"))
     #expect(fixture.engine.tablets[Self.tablet]?.indexes == [ObjectID(rawValue: 20044)])
     #expect(
@@ -139,10 +135,10 @@ struct ShadowTests {
     for fixture in [copied, plain] { try await fixture.writeAlone("DELETE FROM t1 WHERE id > 600", 1) }
     let before = try #require(await copied.engine.occupancy(of: Self.tablet))
     let indexes = isKeyed ? [EngineFixture.primaryKey] : []
-    try await Self.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: indexes), copied)
+    try await copied.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: indexes))
     for round in 1...10 { for fixture in [copied, plain] { try await Self.disturb(fixture, round) } }
     // A replica without a copy keeps its file.
-    for fixture in [copied, plain] { try await Self.apply(.compact(Self.tablet), fixture) }
+    for fixture in [copied, plain] { try await fixture.apply(.compact(Self.tablet)) }
     for fixture in [copied, plain] { try await Self.disturb(fixture, 11) }
     #expect(try await Self.content(copied, 0) == Self.content(plain, 0))
     let after = try #require(await copied.engine.occupancy(of: Self.tablet))
@@ -154,11 +150,11 @@ struct ShadowTests {
   @Test func `A copy is not taken if the tablet has lost an index meanwhile`() async throws {
     let fixture = try await Self.fixture()
     let index = Self.index(20010, on: 3)
-    try await Self.apply(.createIndex(Self.tablet, EngineFixture.accounts, index), fixture)
-    try await Self.apply(
-      .beginShadow(Self.tablet, EngineFixture.accounts, indexes: [EngineFixture.primaryKey, index]), fixture)
+    try await fixture.apply(.createIndex(Self.tablet, EngineFixture.accounts, index))
+    try await fixture.apply(
+      .beginShadow(Self.tablet, EngineFixture.accounts, indexes: [EngineFixture.primaryKey, index]))
     for change in [TabletChange.dropIndex(Self.tablet, index.id), .compact(Self.tablet)] {
-      try await Self.apply(change, fixture)
+      try await fixture.apply(change)
     }
     _ = try await fixture.reopenUnclosed()
     #expect(fixture.engine.tablets[Self.tablet]?.indexes == [])
@@ -170,14 +166,78 @@ struct ShadowTests {
     let fixture = try await Self.fixture()
     let unique = Self.index(20010, on: 3, isUnique: true)
     let indexes = [EngineFixture.primaryKey, unique]
-    try await Self.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: indexes), fixture)
+    try await fixture.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: indexes))
     while fixture.engine.shadow(of: Self.tablet)?.failure == nil { try await loopSleep(milliseconds: 2) }
     #expect(fixture.engine.shadow(of: Self.tablet)?.failure?.sqlState == .uniqueViolation)
-    try await Self.apply(.endShadow(Self.tablet), fixture)
+    try await fixture.apply(.endShadow(Self.tablet))
     #expect(fixture.engine.shadowedTablets == [])
     try await Self.disturb(fixture, 1)
-    try await Self.apply(.createIndex(Self.tablet, EngineFixture.accounts, unique), fixture)
+    try await fixture.apply(.createIndex(Self.tablet, EngineFixture.accounts, unique))
     #expect(fixture.engine.tablets[Self.tablet]?.refusals.keys.map { $0 } == [.index(unique.id)])
+    await fixture.finish()
+  }
+
+  // MARK: Indexes that are built in place
+
+  private static func kinds(_ id: UInt32) -> [IndexDefinition] {
+    func expression(_ text: String, _ type: SQLType) -> IndexExpression {
+      IndexExpression(expression: text, storageExpression: text, type: type)
+    }
+    var (descending, computed, partial) = (index(id, on: 3), index(id, on: 3), index(id, on: 2, isUnique: true))
+    descending.parts = [IndexDefinition.Part(column: 3, isDescending: true), IndexDefinition.Part(column: 1)]
+    computed.parts = [IndexDefinition.Part(column: 0, expression: expression("nullif(\"amount\" % 3, 0)", .int4))]
+    partial.options.condition = expression("\"amount\" < '50'", .bool)
+    return [index(id, on: 3), index(id, on: 2, isUnique: true), descending, computed, partial]
+  }
+
+  @Test(arguments: 0..<5, [true, false])
+  func `An index that is built beside writers has the entries of one that is built at once`(kind: Int, isKeyed: Bool)
+    async throws
+  {
+    let built = try await Self.fixture(keyed: isKeyed, isDurable: true)
+    let plain = try await Self.fixture(keyed: isKeyed)
+    let planned = (isKeyed ? [EngineFixture.primaryKey] : []) + [Self.kinds(20010)[kind]]
+    try await built.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: planned))
+    for round in 1...12 {
+      if round == 9 { try await Self.untilReady(built) }
+      if round == 5 { try await built.checkpoint() }
+      for fixture in [built, plain] {
+        try await Self.disturb(fixture, round)
+        // More changes than one step repeats, among them NULLs and unique values that pass to other rows.
+        guard round % 4 == 3 else { continue }
+        try await fixture.writeAlone("UPDATE t1 SET name = '~' || name, amount = nullif(id % \(round), 1)", 1)
+        try await fixture.writeAlone("UPDATE t1 SET name = 'n' || (id + \(round * 2)) WHERE id % 2 = 0", 1)
+      }
+    }
+    let tree = try await built.readAlone("SELECT rootpage FROM sqlite_schema WHERE name = '_kunlog_tree1'", [1])
+    for fixture in [built, plain] {
+      try await fixture.apply(.createIndex(Self.tablet, EngineFixture.accounts, Self.kinds(20044)[kind]))
+      try await Self.disturb(fixture, 13)
+    }
+    #expect(try await built.readAlone("SELECT rootpage FROM sqlite_schema WHERE name = 'i20044'", [1]) == tree)
+    #expect(try await built.checksum(1) == plain.checksum(1))
+    #expect(try FileSystem.list("\(built.directory)/tablets").allSatisfy { $0.hasPrefix("t1.sqlite") })
+    for fixture in [built, plain] { await fixture.finish() }
+  }
+
+  @Test(arguments: [true, false])
+  func `A duplicate ends the build of a unique index, which leaves nothing behind`(comesLater: Bool) async throws {
+    let fixture = try await Self.fixture(isDurable: true)
+    let (duplicate, objects) = ("INSERT INTO t1 VALUES (1, 'n7', 0)", "SELECT name FROM sqlite_schema ORDER BY 1")
+    let before = try await fixture.readAlone(objects, [1])
+    if !comesLater { try await fixture.writeAlone(duplicate, 1) }
+    let planned = [EngineFixture.primaryKey, Self.index(20010, on: 2, isUnique: true)]
+    try await fixture.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: planned))
+    if comesLater {
+      try await Self.untilReady(fixture)
+      try await fixture.writeAlone(duplicate, 1)
+    }
+    for _ in 0..<5000 where fixture.engine.shadow(of: Self.tablet)?.failure == nil {
+      try await loopSleep(milliseconds: 2)
+    }
+    #expect(fixture.engine.shadow(of: Self.tablet)?.failure?.sqlState == .uniqueViolation)
+    try await fixture.apply(.endShadow(Self.tablet))
+    #expect(try await fixture.readAlone(objects, [1]) == before)
     await fixture.finish()
   }
 }

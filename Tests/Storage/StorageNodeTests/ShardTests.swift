@@ -248,10 +248,13 @@ struct ShardTests {
     await shard.finish()
   }
 
-  @Test("A replica that was away for long is brought up by a snapshot; all at once start again with what they had")
-  func snapshotAndRestart() async throws {
+  @Test(
+    "A replica that was away for long is brought up by a snapshot; all at once start again with what they had",
+    arguments: [0, FeatureLevel.durableTablets])
+  func snapshotAndRestart(level: UInt32) async throws {
     let shard = ShardFixture()
     try await shard.start()
+    shard.metadata.change { $0.featureLevel = level }
     shard.metadata.createTable(1)
     try await shard.insert(0, "first")
     let away = try await (shard.leader() + 1) % 3
@@ -267,6 +270,8 @@ struct ShardTests {
     {
       try await loopSleep(milliseconds: 5)
     }
+    for _ in 0..<12_000 where shard.nodes[away]?.engine.wantedTablets != [] { try await loopSleep(milliseconds: 5) }
+    #expect(shard.nodes[away]?.engine.tablets == shard.nodes[(away + 1) % 3]?.engine.tablets)
     // With another one stopped, the returned node is needed for a majority.
     await shard.stopNode((away + 1) % 3)
     #expect(try await shard.ids() == (0...60).map { Int64($0) })

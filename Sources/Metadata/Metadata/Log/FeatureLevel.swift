@@ -132,6 +132,8 @@ package enum FeatureLevel {
   package static let hiddenWrites: UInt32 = 30
   /// Other roles need a grant to use a new schema.
   package static let closedSchemas: UInt32 = 30
+  /// Tablets are synced at checkpoints and have checksums, a shard's snapshot is a manifest, and indexes are built in place.
+  package static let durableTablets: UInt32 = 30
 }
 
 extension Image {

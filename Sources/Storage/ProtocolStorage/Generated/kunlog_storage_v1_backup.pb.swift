@@ -109,6 +109,9 @@ package nonisolated struct Kunlog_Storage_V1_BackupRequest: Sendable {
   /// Clears the value of `isBase`. Subsequent reads from it will return its default value.
   package mutating func clearIsBase() {self._isBase = nil}
 
+  /// For ReadSnapshot: the stamps of the tablets whose bytes the caller has.
+  package var knownTablets: Dictionary<UInt64,String> = [:]
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -141,6 +144,36 @@ package nonisolated struct Kunlog_Storage_V1_SnapshotBytes: Sendable {
   package var sizeBytes: UInt64 = 0
 
   package var content: Data = Data()
+
+  /// In a message without content, which begins the bytes of a tablet. Since feature level 30.
+  package var tablet: Kunlog_Storage_V1_TabletStart {
+    get {_tablet ?? Kunlog_Storage_V1_TabletStart()}
+    set {_tablet = newValue}
+  }
+  /// Returns true if `tablet` has been explicitly set.
+  package var hasTablet: Bool {self._tablet != nil}
+  /// Clears the value of `tablet`. Subsequent reads from it will return its default value.
+  package mutating func clearTablet() {self._tablet = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _tablet: Kunlog_Storage_V1_TabletStart? = nil
+}
+
+package nonisolated struct Kunlog_Storage_V1_TabletStart: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var id: UInt64 = 0
+
+  /// Equal stamps mean equal rows. Empty: the tablet is too small to be kept apart.
+  package var stamp: String = String()
+
+  /// The request has named this stamp, so the bytes are left out.
+  package var isKnown: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -231,6 +264,25 @@ package nonisolated struct Kunlog_Storage_V1_BackupStep: Sendable {
     package init() {}
   }
 
+  /// A tablet whose bytes are whole pieces of the snapshot.
+  package nonisolated struct Tablet: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var id: UInt64 = 0
+
+    package var stamp: String = String()
+
+    package var firstPiece: UInt32 = 0
+
+    package var pieceCount: UInt32 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package nonisolated struct Log: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -244,6 +296,8 @@ package nonisolated struct Kunlog_Storage_V1_BackupStep: Sendable {
 
     /// The last entry that the chain has with this step.
     package var through: UInt64 = 0
+
+    package var tablets: [Kunlog_Storage_V1_BackupStep.Tablet] = []
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -391,7 +445,7 @@ nonisolated extension Kunlog_Storage_V1_OutcomesResponse: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".BackupRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}backup\0\u{1}after\0\u{3}archived_metadata_index\0\u{3}is_base\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}backup\0\u{1}after\0\u{3}archived_metadata_index\0\u{3}is_base\0\u{3}known_tablets\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -405,6 +459,7 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.after) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.archivedMetadataIndex) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self._isBase) }()
+      case 7: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufUInt64,SwiftProtobuf.ProtobufString>.self, value: &self.knownTablets) }()
       default: break
       }
     }
@@ -433,6 +488,9 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
     try { if let v = self._isBase {
       try visitor.visitSingularBoolField(value: v, fieldNumber: 6)
     } }()
+    if !self.knownTablets.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufUInt64,SwiftProtobuf.ProtobufString>.self, value: self.knownTablets, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -443,6 +501,7 @@ nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, Sw
     if lhs.after != rhs.after {return false}
     if lhs.archivedMetadataIndex != rhs.archivedMetadataIndex {return false}
     if lhs._isBase != rhs._isBase {return false}
+    if lhs.knownTablets != rhs.knownTablets {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -485,7 +544,7 @@ nonisolated extension Kunlog_Storage_V1_KeepResponse: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SnapshotBytes: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotBytes"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}size_bytes\0\u{1}content\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}size_bytes\0\u{1}content\0\u{1}tablet\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -496,12 +555,17 @@ nonisolated extension Kunlog_Storage_V1_SnapshotBytes: SwiftProtobuf.Message, Sw
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.sizeBytes) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.content) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._tablet) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.index != 0 {
       try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 1)
     }
@@ -511,6 +575,9 @@ nonisolated extension Kunlog_Storage_V1_SnapshotBytes: SwiftProtobuf.Message, Sw
     if !self.content.isEmpty {
       try visitor.visitSingularBytesField(value: self.content, fieldNumber: 3)
     }
+    try { if let v = self._tablet {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -518,6 +585,47 @@ nonisolated extension Kunlog_Storage_V1_SnapshotBytes: SwiftProtobuf.Message, Sw
     if lhs.index != rhs.index {return false}
     if lhs.sizeBytes != rhs.sizeBytes {return false}
     if lhs.content != rhs.content {return false}
+    if lhs._tablet != rhs._tablet {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_TabletStart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".TabletStart"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}stamp\0\u{3}is_known\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.id) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.stamp) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isKnown) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.id != 0 {
+      try visitor.visitSingularUInt64Field(value: self.id, fieldNumber: 1)
+    }
+    if !self.stamp.isEmpty {
+      try visitor.visitSingularStringField(value: self.stamp, fieldNumber: 2)
+    }
+    if self.isKnown != false {
+      try visitor.visitSingularBoolField(value: self.isKnown, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_TabletStart, rhs: Kunlog_Storage_V1_TabletStart) -> Bool {
+    if lhs.id != rhs.id {return false}
+    if lhs.stamp != rhs.stamp {return false}
+    if lhs.isKnown != rhs.isKnown {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -702,9 +810,54 @@ nonisolated extension Kunlog_Storage_V1_BackupStep.Piece: SwiftProtobuf.Message,
   }
 }
 
+nonisolated extension Kunlog_Storage_V1_BackupStep.Tablet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Storage_V1_BackupStep.protoMessageName + ".Tablet"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}stamp\0\u{3}first_piece\0\u{3}piece_count\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.id) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.stamp) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.firstPiece) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.pieceCount) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.id != 0 {
+      try visitor.visitSingularUInt64Field(value: self.id, fieldNumber: 1)
+    }
+    if !self.stamp.isEmpty {
+      try visitor.visitSingularStringField(value: self.stamp, fieldNumber: 2)
+    }
+    if self.firstPiece != 0 {
+      try visitor.visitSingularUInt32Field(value: self.firstPiece, fieldNumber: 3)
+    }
+    if self.pieceCount != 0 {
+      try visitor.visitSingularUInt32Field(value: self.pieceCount, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_BackupStep.Tablet, rhs: Kunlog_Storage_V1_BackupStep.Tablet) -> Bool {
+    if lhs.id != rhs.id {return false}
+    if lhs.stamp != rhs.stamp {return false}
+    if lhs.firstPiece != rhs.firstPiece {return false}
+    if lhs.pieceCount != rhs.pieceCount {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension Kunlog_Storage_V1_BackupStep.Log: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Storage_V1_BackupStep.protoMessageName + ".Log"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}snapshot\0\u{3}snapshot_index\0\u{1}entries\0\u{1}through\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}snapshot\0\u{3}snapshot_index\0\u{1}entries\0\u{1}through\0\u{1}tablets\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -716,6 +869,7 @@ nonisolated extension Kunlog_Storage_V1_BackupStep.Log: SwiftProtobuf.Message, S
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.snapshotIndex) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.entries) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.through) }()
+      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.tablets) }()
       default: break
       }
     }
@@ -734,6 +888,9 @@ nonisolated extension Kunlog_Storage_V1_BackupStep.Log: SwiftProtobuf.Message, S
     if self.through != 0 {
       try visitor.visitSingularUInt64Field(value: self.through, fieldNumber: 4)
     }
+    if !self.tablets.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.tablets, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -742,6 +899,7 @@ nonisolated extension Kunlog_Storage_V1_BackupStep.Log: SwiftProtobuf.Message, S
     if lhs.snapshotIndex != rhs.snapshotIndex {return false}
     if lhs.entries != rhs.entries {return false}
     if lhs.through != rhs.through {return false}
+    if lhs.tablets != rhs.tablets {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

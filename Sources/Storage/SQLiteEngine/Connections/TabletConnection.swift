@@ -420,6 +420,12 @@ package final class TabletConnection: @unchecked Sendable {
     _ = try appliedIndex()
   }
 
+  /// Moves the write-ahead log into the file; false if a reader holds a part back. Nobody may write meanwhile.
+  func checkpointWhole() throws(EngineFailure) -> Bool {
+    let database = try database()
+    return try checked { () throws(SQLiteError) in try database.checkpointWhole() }
+  }
+
   /// Escapes a path for a `file:` URI.
   static func escaped(_ path: String) -> String {
     var result = ""

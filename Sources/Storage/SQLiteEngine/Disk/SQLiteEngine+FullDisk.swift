@@ -19,13 +19,7 @@ extension SQLiteEngine {
   /// open SQLite transactions. Their locks stay, so that nobody reads rows without their changes.
   func awaitSpace(for entries: [EngineEntry], after error: SQLError) async throws(SQLError) {
     try await makeSpace(after: error)
-    var touched: Set<TabletID> = []
-    for entry in entries {
-      switch entry {
-      case .commit(_, let changesets, _), .changes(let changesets, _): touched.formUnion(changesets.map(\.tabletID))
-      case .schema(let changes, _): touched.formUnion(changes.map(\.tabletID))
-      }
-    }
+    let touched = Set(entries.flatMap(\.tablets))
     while true {
       guard !isEnding else { throw error }
       if await refresh(touched) { return }
@@ -85,9 +79,9 @@ extension SQLiteEngine {
 
   /// Reads again how far tablets have been applied, since part of a failed batch may be committed. False: they cannot
   /// be read now.
-  private func refresh(_ ids: Set<TabletID>) async -> Bool {
+  func refresh(_ ids: Set<TabletID>) async -> Bool {
     let directory = directory
-    let known = ids.filter { tablets[$0] != nil }.sorted()
+    let known = ids.filter { tablets[$0]?.isLost == false }.sorted()
     let findings = await workers.run {
       known.map { id in (id, TabletFile.summary(directory.tabletPath(id), id)) }
     }

@@ -86,8 +86,7 @@ final class PageFile: @unchecked Sendable {
     }
     guard result == SQLITE_OK, present < count else { return result }
     (bytes + present).initializeMemory(as: UInt8.self, repeating: 0, count: count - present)
-    // SQLITE_IOERR_SHORT_READ
-    return SQLITE_IOERR | 2 << 8
+    return WatchedFiles.shortRead
   }
 
   /// A version's pages must be written whole, as SQLite does. Returns SQLite's result code.

@@ -34,6 +34,34 @@ final class TabletVersion: @unchecked Sendable {
 ///
 /// Unchecked: only `appliedIndex` uses the connection, on one thread at a time. Reading through its files is `pread`.
 final class PageSource: @unchecked Sendable {
+  /// What all sources of an engine share.
+  struct Maker: Sendable {
+    let directory: EngineDirectory
+    let store: PageStore
+    /// Closes the files in the end, which blocks.
+    let closer: WorkerThread
+    let damage: DamageReports
+
+    /// Blocks.
+    func open(_ tablet: TabletID) throws(EngineFailure) -> PageSource {
+      let path = directory.tabletPath(tablet)
+      do throws(EngineFailure) { return try PageSource(path: path, tablet: tablet, self) } catch {
+        if error.error.sqlState == .dataCorrupted { damage.report(tablet, path, page: nil) }
+        throw error
+      }
+    }
+  }
+
+  /// Takes the news of damaged pages to the loop.
+  @LoopActor
+  final class DamageReports {
+    var handler: (@LoopActor (TabletID, _ path: String, _ page: UInt32?) -> Void)?
+
+    nonisolated func report(_ tablet: TabletID, _ path: String, page: UInt32?) {
+      LoopActor.post { self.handler?(tablet, path, page) }
+    }
+  }
+
   private struct Weak { weak var version: TabletVersion? }
 
   /// Unchecked: it is only used under the mutex.
@@ -50,13 +78,11 @@ final class PageSource: @unchecked Sendable {
   private let connection: TabletConnection
   private let database: UnsafeMutablePointer<sqlite3_file>
   private let log: UnsafeMutablePointer<sqlite3_file>
-  private let closer: WorkerThread
+  private let path: String
+  private let maker: Maker
   private let state: Mutex<State>
 
-  /// Blocks.
-  ///
-  /// - Parameter closer: closes the file in the end, which blocks too.
-  init(path: String, tablet: TabletID, _ store: PageStore, closer: WorkerThread) throws(EngineFailure) {
+  private init(path: String, tablet: TabletID, _ maker: Maker) throws(EngineFailure) {
     connection = try TabletConnection(path: path, tablet: tablet, purpose: .reader, hasFunctions: false)
     let pageBytes = try connection.integer("SELECT page_size FROM pragma_page_size, _kunlog_tablet")
     var (database, log): (UnsafeMutablePointer<sqlite3_file>?, UnsafeMutablePointer<sqlite3_file>?) = (nil, nil)
@@ -69,15 +95,14 @@ final class PageSource: @unchecked Sendable {
         error: SQLError(.ioError, "the file of tablet \(tablet) has no write-ahead log with pages of 4 KiB"),
         tabletID: tablet)
     }
-    (self.database, self.log, self.store, self.closer) = (database, log, store, closer)
+    (self.database, self.log, store, self.path, self.maker) = (database, log, maker.store, path, maker)
     state = Mutex(State(index: index))
-    WatchedFiles.watch(database, for: self)
+    WatchedFiles.pages(of: database).add(self)
   }
 
   deinit {
-    WatchedFiles.forgetEnded(database)
     // The last connection deletes the write-ahead log, which may be as large as the last transaction.
-    closer.post { [connection] in HeavyFileWork.run { connection.close() } }
+    maker.closer.post { [connection] in HeavyFileWork.run { connection.close() } }
   }
 
   /// The last commit.
@@ -100,11 +125,14 @@ final class PageSource: @unchecked Sendable {
   /// A commit has made the file equal to a fork. Its version gets that stamp, so the fork's connection keeps its cached pages.
   func noteStamp(_ stamp: UInt64, atCommitCount count: UInt32) { state.withLock { $0.committedFork = (stamp, count) } }
 
+  /// The last entry of the shard's log that the file contains. Blocks.
+  func appliedIndex() throws(EngineFailure) -> UInt64 { try connection.appliedIndex() }
+
   /// The last commit, with the last entry of the shard's log that it contains. nil: another commit came in between. Blocks.
   func indexedVersion() throws(EngineFailure) -> (version: TabletVersion, index: UInt64)? {
-    let index = try connection.appliedIndex()
+    let index = try appliedIndex()
     let version = version()
-    return try connection.appliedIndex() == index ? (version, index) : nil
+    return try appliedIndex() == index ? (version, index) : nil
   }
 
   /// Reads a part of a page, numbered from 1. Returns SQLite's result code.
@@ -120,7 +148,9 @@ final class PageSource: @unchecked Sendable {
       guard let frame else { return SQLITE_FULL }
       // Without the mutex, for which the loop may wait.
       let result = read(page, frame: frame, into: bytes, offset: offset, count: count)
-      if state.withLock({ $0.overwrites == overwrites }) { return result }
+      guard state.withLock({ $0.overwrites == overwrites }) else { continue }
+      if result == SQLITE_CORRUPT { maker.damage.report(connection.tablet, path, page: page) }
+      return result
     }
   }
 
@@ -132,7 +162,7 @@ final class PageSource: @unchecked Sendable {
     let file = frame == 0 ? database : log
     let result = file.pointee.pMethods.pointee.xRead(file, bytes, Int32(count), sqlite3_int64(start + offset))
     // A page that was freed before it was written may lie beyond the end of the database file.
-    guard result == SQLITE_IOERR | 2 << 8 else { return result }
+    guard result == WatchedFiles.shortRead else { return result }
     return frame == 0 ? SQLITE_OK : SQLITE_IOERR
   }
 
@@ -160,9 +190,9 @@ final class PageSource: @unchecked Sendable {
 
   private func copy(_ page: UInt32, frame: UInt32) -> PageStore.Page? {
     withUnsafeTemporaryAllocation(byteCount: PageStore.pageBytes, alignment: 8) { bytes in
-      guard read(page, frame: frame, into: bytes.baseAddress!, offset: 0, count: bytes.count) == SQLITE_OK,
-        let copy = store.page(), copy.write(bytes.baseAddress!)
-      else { return nil }
+      let result = read(page, frame: frame, into: bytes.baseAddress!, offset: 0, count: bytes.count)
+      if result == SQLITE_CORRUPT { maker.damage.report(connection.tablet, path, page: page) }
+      guard result == SQLITE_OK, let copy = store.page(), copy.write(bytes.baseAddress!) else { return nil }
       return copy
     }
   }

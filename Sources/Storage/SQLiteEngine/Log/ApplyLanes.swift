@@ -65,13 +65,21 @@ final class ApplyLanes {
     let (before, gate) = (last[tablet], SerialGate())
     await gate.enter()
     defer { gate.leave() }
-    add(Job(holding: tablet)) {
+    add(holding: tablet) {
       await gate.enter()
       gate.leave()
     }
     await before?.done()
     if let failure { throw failure }
     try await body()
+  }
+
+  /// The same without waiting. The work is left out if the engine has failed.
+  @discardableResult
+  func add(holding tablet: TabletID, _ work: @escaping @LoopActor () async -> Void) -> Job {
+    let job = Job(holding: tablet)
+    add(job) { await work() }
+    return job
   }
 
   private func add(_ job: Job, _ work: @escaping @LoopActor () async throws(SQLError) -> Void) {

@@ -17,8 +17,7 @@ struct BriefCommits {
     guard engine.isQuiet, engine.resumed.isEmpty, let entries = leadingRows(of: waiting) else { return nil }
     for place in entries.indices {
       let index = entries[place].index
-      for changeset in entries[place].changesets where engine.tablets[changeset.tabletID]?.appliedIndex ?? .max < index
-      {
+      for changeset in entries[place].changesets where engine.tablets[changeset.tabletID]?.awaits(index) == true {
         guard write(entries[place...], to: changeset.tabletID) else { return nil }
       }
     }

@@ -15,8 +15,8 @@ enum DescriptionPage {
   }
 
   /// Does what `TabletConnection.setAppliedIndex` does. False: the page is not a leaf with one short row of integers.
-  static func setAppliedIndex(_ index: UInt64, in bytes: UnsafeMutableRawPointer) -> Bool {
-    let (page, size) = (bytes.assumingMemoryBound(to: UInt8.self), PageStore.pageBytes)
+  static func setAppliedIndex(_ index: UInt64, in bytes: UnsafeMutableRawPointer, usableBytes size: Int) -> Bool {
+    let page = bytes.assumingMemoryBound(to: UInt8.self)
     // The cell has the record's length, the row's id, the length of the record's header, the types, and the values.
     let cell = Int(page[8]) << 8 | Int(page[9])
     guard page[0] == tableLeaf, page[3] == 0, page[4] == 1, cell > 128, cell + 3 <= size, page[cell] < 100,

@@ -68,7 +68,8 @@ struct ForkCommit: Sendable {
       else { return false }
       // Unlike a fork, the file has a write-ahead log.
       if page == 1 { bytes.storeBytes(of: 0x0202, toByteOffset: 18, as: UInt16.self) }
-      return page != descriptionPage || DescriptionPage.setAppliedIndex(index, in: bytes)
+      return page != descriptionPage
+        || DescriptionPage.setAppliedIndex(index, in: bytes, usableBytes: WatchedFiles.usableBytes(of: log.database))
     }
     if isWritten { base.source.noteStamp(file.stamp, atCommitCount: commitCount &+ 1) }
     return isWritten

@@ -31,6 +31,7 @@ extension SQLiteEngine {
       if case .schema(let changes, let index) = entries[place] {
         for change in changes {
           let effect = try await apply(change, at: index, acceptance)
+          guard tablets[change.tabletID]?.isLost != true else { continue }
           history.publish(change, effect, at: tablets[change.tabletID]?.appliedIndex)
         }
         highestIndex = max(highestIndex, index)
@@ -100,9 +101,9 @@ extension SQLiteEngine {
     var steps: [ApplyStep] = []
     let index = entry.index
     for changeset in entry.changesets {
-      guard let summary = tablets[changeset.tabletID],
-        max(summary.appliedIndex, indexes[changeset.tabletID] ?? 0) < index
-      else { continue }
+      guard tablets[changeset.tabletID]?.awaits(index) == true, indexes[changeset.tabletID] ?? 0 < index else {
+        continue
+      }
       let applier: TabletConnection
       if let known = appliers[changeset.tabletID] {
         applier = known
@@ -143,7 +144,9 @@ extension SQLiteEngine {
 
   private func perform(_ steps: [ApplyStep]) async throws(SQLError) -> ApplyStep.Outcome {
     guard !steps.isEmpty else { return ApplyStep.Outcome() }
-    let outcome = try await work { () throws(EngineFailure) in try ApplyStep.run(steps) }
+    let outcome = try await work(writing: steps.lazy.map(\.changeset.tabletID)) { () throws(EngineFailure) in
+      try ApplyStep.run(steps)
+    }
     for (tablet, count) in outcome.conflicts.sorted(by: { $0.key < $1.key }) {
       if tablets[tablet]?.conflicts == 0 { onSetAside?(tablet) }
       tablets[tablet]?.conflicts += count
@@ -157,33 +160,23 @@ extension SQLiteEngine {
     _ change: TabletChange, at index: UInt64, _ acceptance: UInt64
   ) async throws(SQLError) -> SchemaEffect {
     let id = change.tabletID
-    let summary = tablets[id]
+    let summary = tablets[id].flatMap { $0.isLost ? nil : $0 }
     if let summary, summary.appliedIndex >= index { return .rewritesRows }
     await fixForSnapshots([id], acceptance)
-    let directory = directory
     switch change {
     case .create(_, let table, let indexes, let generation):
       pool.retire(id)
-      let maker = maker
-      tablets[id] = try await work { () throws(EngineFailure) in
+      tablets[id] = try await work { [maker, directory, isDurable] () throws(EngineFailure) in
         let summary = try maker.create(id, table, indexes: indexes, generation: generation, index: index)
-        directory.register.add(id)
+        if !isDurable { directory.register.add(id) }
         return summary
       }
+      wantedTablets.remove(id)
       contains(id, through: index)
-    case .drop:
-      guard summary != nil else { break }
-      await abandonShadow(of: id)
-      notingChanges.remove(id)
-      tablets[id] = nil
-      pool.retire(id)
-      let remover = remover
-      try await work { () throws(EngineFailure) in
-        directory.register.remove(id)
-        try Self.files { () throws(FileError) in try remover.remove(directory.tabletFiles(id)) }
-      }
+    case .drop: if tablets[id] != nil { try await drop(id) }
     case .createIndex(_, let table, let definition):
       guard summary != nil else { break }
+      let build = await takeIndexBuild(of: id, for: [definition], table)
       if let indexes = shadowIndexes(of: id, with: definition), try await takeShadow(of: id, table, indexes, at: index)
       {
         tablets[id]?.indexes.insert(definition.id)
@@ -191,7 +184,8 @@ extension SQLiteEngine {
       }
       await abandonShadow(of: id)
       let refusal = try await alter(id, at: index) { (connection) throws(EngineFailure) in
-        try ShadowFile.forgetChanges(connection)
+        try build?.attach(to: [definition], of: table, connection)
+        try ChangeList.drop(connection)
         return try TabletFile.createIndex(connection, id, table, definition)
       }
       notingChanges.remove(id)
@@ -209,22 +203,7 @@ extension SQLiteEngine {
       tablets[id]?.indexes.remove(definition)
       tablets[id]?.refusals[.index(definition)] = nil
     case .alter(_, let table, let indexes):
-      guard summary != nil else { break }
-      // Set this before the file changes, so that present readers plan again (see SQLiteEngine+Definitions).
-      tablets[id]!.definitionIndex = table.definitionIndex
-      if try await takeShadow(of: id, table, indexes, at: index) {
-        tablets[id]?.indexes = Set(indexes.filter { !$0.isRowKey }.map(\.id))
-        return .rewritesRows
-      }
-      let alteration = TabletAlteration(id: id, table: table, indexes: indexes)
-      let (effect, refusals) = try await alter(id, at: index) { (connection) throws(EngineFailure) in
-        try alteration.perform(connection)
-      }
-      notingChanges.remove(id)
-      forgetSchema(of: id)
-      tablets[id]?.indexes = Set(indexes.filter { !$0.isRowKey }.map(\.id))
-      tablets[id]?.refusals = refusals
-      return effect
+      if let summary { return try await alter(id, summary, to: table, indexes, at: index) }
     case .clear(_, let generation):
       if let summary { try await clear(id, summary, generation: generation, at: index) }
       return .rewritesRows
@@ -242,12 +221,45 @@ extension SQLiteEngine {
     return .keepsRows
   }
 
+  private func drop(_ id: TabletID) async throws(SQLError) {
+    await abandonShadow(of: id)
+    notingChanges.remove(id)
+    wantedTablets.remove(id)
+    tablets[id] = nil
+    checkpoints?.changed.insert(id)
+    pool.retire(id)
+    if !isDurable { await workers.run { [directory] in directory.register.remove(id) } }
+    // If the last checkpoint still has the tablet, a start finds it lost, and replays this entry.
+    try await remove(directory.tabletFiles(id))
+  }
+
+  private func alter(
+    _ id: TabletID, _ summary: TabletSummary, to table: TableDefinition, _ indexes: [IndexDefinition], at index: UInt64
+  ) async throws(SQLError) -> SchemaEffect {
+    // Set this before the file changes, so that present readers plan again (see SQLiteEngine+Definitions).
+    tablets[id]?.definitionIndex = table.definitionIndex
+    let (build, secondary) = (await takeIndexBuild(of: id, for: indexes, table), indexes.filter { !$0.isRowKey })
+    if try await takeShadow(of: id, table, indexes, at: index) {
+      tablets[id]?.indexes = Set(secondary.map(\.id))
+      return .rewritesRows
+    }
+    let (effect, refusals) = try await alter(id, at: index) { (connection) throws(EngineFailure) in
+      try build?.attach(to: indexes, of: table, connection)
+      return try TabletAlteration(id: id, table: table, indexes: indexes).perform(connection)
+    }
+    notingChanges.remove(id)
+    forgetSchema(of: id)
+    tablets[id]?.indexes = Set(secondary.map(\.id))
+    tablets[id]?.refusals = refusals
+    return max(effect, SchemaEffect(adding: secondary.filter { !summary.indexes.contains($0.id) }))
+  }
+
   private func clear(_ id: TabletID, _ summary: TabletSummary, generation: UInt64, at index: UInt64)
     async throws(SQLError)
   {
     await abandonShadow(of: id)
     try await alter(id, at: index) { (connection) throws(EngineFailure) in
-      try ShadowFile.forgetChanges(connection)
+      try ChangeList.drop(connection)
       if summary.refusals[.table] == nil { try connection.deleteAllRows(of: id) }
       try ConflictTable(connection).drop(.max)
       try connection.integer("UPDATE _kunlog_tablet SET generation = ?1", Int64(generation))
@@ -262,11 +274,11 @@ extension SQLiteEngine {
   private func forgetSchema(of tablet: TabletID) { pool.retire(tablet) }
 
   /// Changes an existing tablet in one SQLite transaction and records the entry's index there.
-  private func alter<T: Sendable>(
+  func alter<T: Sendable>(
     _ id: TabletID, at index: UInt64, _ body: @escaping @Sendable (TabletConnection) throws(EngineFailure) -> T
   ) async throws(SQLError) -> T {
     let path = directory.tabletPath(id)
-    let result = try await work { () throws(EngineFailure) in
+    let result = try await work(writing: [id]) { () throws(EngineFailure) in
       let connection = try TabletConnection(path: path, tablet: id, purpose: .applier)
       defer { connection.close() }
       // SQLite also sorts the keys of a new index within this memory.
@@ -281,26 +293,16 @@ extension SQLiteEngine {
     return result
   }
 
+  /// - Parameter written: tablets whose index builds must wait meanwhile.
   func work<T: Sendable>(
+    writing written: some Sequence<TabletID> = EmptyCollection<TabletID>(),
     _ body: @escaping @Sendable () throws(EngineFailure) -> T
   ) async throws(SQLError) -> T {
-    let result: Result<T, EngineFailure> = await workers.run {
-      do throws(EngineFailure) { return .success(try body()) } catch { return .failure(error) }
-    }
+    let gates = shadows.isEmpty ? [] : Set(written).compactMap { shadows[$0]?.writing }
+    for gate in gates { await gate.enter() }
+    let result = await workers.run { Result(catching: body) }
+    for gate in gates { gate.leave() }
     do throws(EngineFailure) { return try result.get() } catch { throw await givingUp(after: error) }
-  }
-
-  /// Deletes a file that SQLite has found damaged, or every start would fail at the same entry. The next start brings
-  /// the tablet back from the shard's snapshot and log.
-  private func givingUp(after failure: EngineFailure) async -> SQLError {
-    if failure.error.sqlState == .dataCorrupted, let id = failure.tabletID {
-      await workers.run { [directory] in try? directory.distrust(id) }
-    }
-    return failure.error
-  }
-
-  private nonisolated static func files(_ body: () throws(FileError) -> Void) throws(EngineFailure) {
-    do throws(FileError) { try body() } catch { throw EngineFailure(error: SQLError(error)) }
   }
 }
 

@@ -49,11 +49,12 @@ extension SQLiteEngine {
 
   package var isSettled: Bool { lanes.isEmpty }
 
-  /// Applies entries; if the disk is full, waits for space and tries again.
+  /// Applies entries. Tries again when a full disk has space, and without a tablet that has turned out to be damaged.
   private func applyWithSpace(_ entries: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
     var hasWaited = false
     defer { if hasWaited { waitingForSpace -= 1 } }
     while true {
+      let lost = lostTablets(of: entries)
       do throws(SQLError) {
         try await applyAll(entries, acceptance)
         if hasWaited {
@@ -62,6 +63,8 @@ extension SQLiteEngine {
         }
         return foundSpace(for: entries)
       } catch {
+        // A part of the batch may be committed.
+        if lostTablets(of: entries) > lost, await refresh(Set(entries.flatMap(\.tablets))) { continue }
         if !hasWaited {
           hasWaited = true
           waitingForSpace += 1
@@ -72,6 +75,10 @@ extension SQLiteEngine {
         }
       }
     }
+  }
+
+  private func lostTablets(of entries: [EngineEntry]) -> Int {
+    wantedTablets.isEmpty ? 0 : Set(entries.flatMap(\.tablets)).count { tablets[$0]?.isLost == true }
   }
 
   /// Frees the locks of transactions that will not be committed here any more.

@@ -104,6 +104,10 @@ extension TabletConnection {
   /// Commits the open transaction on the tablet's file, which then contains the shard's entries up to the index.
   func commit(through index: UInt64) throws(EngineFailure) {
     try setAppliedIndex(index)
+    try commitToFile()
+  }
+
+  func commitToFile() throws(EngineFailure) {
     if log == nil { log = WriteAheadLog(self) }
     guard let log else { return try run("COMMIT") }
     var failure: EngineFailure?

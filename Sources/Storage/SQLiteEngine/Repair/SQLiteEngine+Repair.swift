@@ -19,49 +19,84 @@ extension SQLiteEngine {
   }
 
   package func fix(_ tablets: [TabletID]) async throws(SQLError) -> any FixedTablets {
-    TabletChecksums(self, try await beginSnapshot(of: tablets, scratch: nil))
+    TabletChecksums(self, try await beginSnapshot(of: tablets))
   }
 
   package func replace(
-    _ tablet: TabletID, fetch: @LoopActor (String) async throws(SQLError) -> Void
+    _ tablet: TabletID, fetch: @LoopActor (SnapshotSink) async throws(SQLError) -> Void
   ) async throws(SQLError) {
     acceptance += 1
     let (acceptance, directory) = (acceptance, directory)
     try await lanes.hold(tablet) { () async throws(SQLError) in
-      try await onWorker { () throws(FileError) in
-        try FileSystem.remove(directory.restoring)
-        try FileSystem.remove(directory.fetched)
-      }
-      defer { for path in [directory.fetched, directory.restoring] { try? FileSystem.remove(path) } }
-      try await fetch(directory.fetched)
-      let summary = try await workers.run { Result { () throws(SQLError) in try directory.unpackFetched(tablet) } }
-        .get()
+      replacing = tablet
+      defer { replacing = nil }
+      let summary = try await receive(tablet, fetch)
       await fixForSnapshots([tablet], acceptance)
       await abandonShadow(of: tablet)
-      let remover = remover
-      try await onWorker { () throws(FileError) in
-        let replaced = try directory.replaceTablet(tablet, by: directory.restoringPath(tablet))
-        directory.register.add(tablet)
-        // The next start removes what is left.
-        try? remover.remove(replaced)
-      }
-      pool.retire(tablet)
+      try await replaceFile(of: tablet, by: directory.restoringPath(tablet))
+      if !isDurable { await workers.run { directory.register.add(tablet) } }
       tablets[tablet] = summary
+      wantedTablets.remove(tablet)
       history.replace(tablet, at: summary.appliedIndex)
       if summary.notesChanges { notingChanges.insert(tablet) } else { notingChanges.remove(tablet) }
       contains(tablet, through: summary.appliedIndex)
       highestIndex = max(highestIndex, summary.appliedIndex)
     }
   }
-}
 
-extension EngineDirectory {
-  /// Unpacks a snapshot that must contain the tablet. Blocks.
-  fileprivate func unpackFetched(_ tablet: TabletID) throws(SQLError) -> TabletSummary {
-    do throws(SnapshotFile.Failure) { _ = try SnapshotFile.unpack(fetched, into: self) } catch { throw error.sqlError }
-    guard case .tablet(let summary) = TabletFile.admit(restoringPath(tablet), tablet) else {
-      throw SQLError(.dataCorrupted, "the other replica has not sent a readable file of tablet \(tablet)")
+  /// Leaves the tablet's file in the directory `restoring`.
+  private func receive(_ tablet: TabletID, _ fetch: @LoopActor (SnapshotSink) async throws(SQLError) -> Void)
+    async throws(SQLError) -> TabletSummary
+  {
+    let path = directory.restoringPath(tablet)
+    let unpacker = try await onWorker { [directory] () throws(FileError) in try SnapshotUnpacker(into: directory) }
+    do throws(SQLError) {
+      try await fetch { (bytes) async throws(SQLError) in
+        try await workers.run { Result { () throws(SnapshotFile.Failure) in try unpacker.add(bytes) } }
+          .mapError(\.sqlError).get()
+      }
+      let finding = await workers.run { (try? unpacker.finish()).map { _ in TabletFile.admit(path, tablet) } }
+      guard case .tablet(let summary)? = finding else {
+        throw SQLError(.dataCorrupted, "the other replica has not sent a readable file of tablet \(tablet)")
+      }
+      return summary
+    } catch {
+      try? await remove([path])
+      throw error
     }
-    return summary
+  }
+
+  // MARK: Damage
+
+  /// A reader has found a page whose checksum is wrong. The other pages stay in use until the tablet is replaced.
+  ///
+  /// - Parameter page: nil: one that describes the file.
+  func noteDamage(of tablet: TabletID, in path: String, page: UInt32?) {
+    guard isDurable, tablets[tablet] != nil, path == directory.tabletPath(tablet), wantedTablets.insert(tablet).inserted
+    else { return }
+    onWanted?((tablet, "\(page.map { "page \($0)" } ?? "the beginning") of \(path) is damaged"))
+  }
+
+  /// Passes over the tablet's entries from now on.
+  func lose(_ tablet: TabletID) {
+    tablets[tablet] = .lost
+    wantedTablets.insert(tablet)
+    notingChanges.remove(tablet)
+    checkpoints?.changed.insert(tablet)
+    pool.retire(tablet)
+    history.replace(tablet, at: 0)
+  }
+
+  /// Gives up a file that an entry cannot be applied to because it is damaged.
+  func givingUp(after failure: EngineFailure) async -> SQLError {
+    guard failure.error.sqlState == .dataCorrupted, let id = failure.tabletID else { return failure.error }
+    if !isDurable {
+      await workers.run { [directory] in try? directory.distrust(id) }
+    } else if tablets[id]?.isLost == false {
+      await abandonShadow(of: id)
+      lose(id)
+      onWanted?((id, failure.error.message))
+    }
+    return failure.error
   }
 }

@@ -22,13 +22,17 @@ final class TabletChecksums: FixedTablets {
   func checksum(of tablet: TabletID) async throws(SQLError) -> TabletChecksum {
     guard snapshot.contains(tablet) else { return .missing }
     do throws(SQLError) {
-      return try await snapshot.with(tablet) { [thread] (fixed) async throws(SQLError) in
-        let connection = fixed.connection
+      return try await snapshot.with(tablet) { [thread, spill = engine.spill] (fixed) async throws(SQLError) in
+        let connection = try await engine.workers.run {
+          Result { () throws(EngineFailure) in try fixed.connection(spill) }
+        }
+        .mapError(\.error).get()
         let result = await withTaskCancellationHandler {
           try? await thread.run { Result { () throws(EngineFailure) in try connection.checksum() } }
         } onCancel: {
           connection.interrupt()
         }
+        await engine.workers.run { connection.close() }
         guard let result else { throw .canceled }
         return try result.mapError(\.error).get()
       }

@@ -9,16 +9,17 @@ extension SQLiteEngine {
     to path: String, index: UInt64, nodeState: [UInt8], isCompressed: Bool,
     onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError) {
-    var writer = SnapshotBytes.Writer(path: path, isCompressed: isCompressed)
-    try await readSnapshot(of: nil, index: index, nodeState: nodeState, scratch: path + ".tablet", onFixed: onFixed) {
-      (bytes) async throws(SQLError) in
-      writer = try await onWorker { [writer] () throws(FileError) in
-        var writer = writer
-        try writer.append(bytes)
-        return writer
-      }
+    guard let checkpoints else {
+      return try await writeCopy(to: path, index, nodeState, isCompressed: isCompressed, onFixed: onFixed)
     }
-    try await onWorker { [writer] () throws(FileError) in try writer.finish() }
+    try await checkpoints.take(at: index, nodeState: { nodeState }, onFixed: onFixed)
+    try await onWorker { [manifest = checkpoints.manifest] () throws(FileError) in
+      try FileSystem.write(path, manifest.encoded)
+    }
+  }
+
+  package func restoreSnapshot(from path: String) async throws(SQLError) -> EngineState {
+    try await SnapshotRestore(engine: self).run(from: path)
   }
 
   package func stateBytes(inSnapshot path: String) async -> Int? {
@@ -26,16 +27,16 @@ extension SQLiteEngine {
   }
 
   package func readSnapshot(
-    of only: [TabletID]?, index: UInt64, nodeState: [UInt8], scratch: String,
-    onFixed: @escaping @LoopActor () -> Void, into take: SnapshotSink
+    of only: [TabletID]?, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void,
+    isNeeded: @LoopActor (SnapshotTablet) async throws(SQLError) -> Bool, into take: SnapshotSink
   ) async throws(SQLError) {
-    let snapshot = try await beginSnapshot(of: only, scratch: scratch)
+    let snapshot = try await beginSnapshot(of: only)
     let ids = snapshot.pending.sorted()
     onFixed()
     let result: Result<Void, SQLError>
     do throws(SQLError) {
       try await take(SnapshotFile.header(EngineState(index: index, nodeState: nodeState), tablets: ids.count))
-      for id in ids { try await snapshot.read(id, into: take) }
+      for id in ids { try await snapshot.read(id, if: isNeeded, into: take) }
       result = .success(())
     } catch {
       result = .failure(error)
@@ -48,14 +49,12 @@ extension SQLiteEngine {
 
   /// Keeps tablets readable as the entries accepted so far leave them, until `end`.
   ///
-  /// - Parameters:
-  ///   - only: nil: all tablets.
-  ///   - scratch: see `FixedTablet`.
-  func beginSnapshot(of only: [TabletID]?, scratch: String?) async throws(SQLError) -> SnapshotInProgress {
+  /// - Parameter only: nil: all tablets.
+  func beginSnapshot(of only: [TabletID]?) async throws(SQLError) -> SnapshotInProgress {
     try await lanes.settleReplacements()
     let ids = only?.filter { tablets[$0] != nil } ?? Array(tablets.keys)
     acceptance += 1
-    let snapshot = SnapshotInProgress(Set(ids), acceptance, lanes, workers, directory, scratch: scratch)
+    let snapshot = SnapshotInProgress(Set(ids), acceptance, self)
     snapshots.append(snapshot)
     return snapshot
   }
@@ -65,52 +64,10 @@ extension SQLiteEngine {
     await snapshot.close()
   }
 
-  /// Called before tablets change. Opens the read transactions of snapshots that began before the entries that change
-  /// the tablets.
+  /// Called before tablets change. Fixes them for the snapshots that began before the entries that change them.
   func fixForSnapshots(_ ids: some Sequence<TabletID>, _ acceptance: UInt64) async {
     for snapshot in snapshots where snapshot.acceptance < acceptance {
       for id in ids where snapshot.contains(id) { _ = await snapshot.fixed(id).value }
     }
-  }
-
-  package func restoreSnapshot(from path: String) async throws(SQLError) -> EngineState {
-    try await lanes.settle(nil)
-    await abandonShadows()
-    await rollbackAll()
-    for snapshot in snapshots { snapshot.isOvertaken = true }
-    let (state, found) = try await withSpace { await unpack(path) }
-    for id in found.keys {
-      pool.retire(id)
-      changedAt[id] = Loop.now
-    }
-    tablets = found
-    notingChanges = Set(found.lazy.filter(\.value.notesChanges).map(\.key))
-    hiddenKeys = [:]
-    highestIndex = state.index
-    history.beginning = .init(at: highestIndex)
-    return state
-  }
-
-  /// Replaces all tablets by those of a snapshot.
-  private func unpack(_ path: String) async -> Result<(EngineState, [TabletID: TabletSummary]), SQLError> {
-    let directory = directory
-    let unpacked: Result<EngineState, SQLError> = await workers.run {
-      do throws(SnapshotFile.Failure) {
-        return .success(try SnapshotFile.unpack(path, into: directory))
-      } catch {
-        // The disk may be full: free what was unpacked so far.
-        try? FileSystem.remove(directory.restoring)
-        return .failure(error.sqlError)
-      }
-    }
-    let state: EngineState
-    switch unpacked {
-    case .success(let found): state = found
-    case .failure(let error): return .failure(error)
-    }
-    for id in tablets.keys { pool.retire(id) }
-    await history.removeAll()
-    await pool.closeAll()
-    return await workers.run { directory.adopt(state) }.map { (state, $0) }
   }
 }

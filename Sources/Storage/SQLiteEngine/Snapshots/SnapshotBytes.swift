@@ -1,17 +1,16 @@
 import CZstd
 import EventLoop
-import Glibc
 
-/// The bytes of a `SnapshotFile` on disk: as they are, or since feature level 17 compressed:
+/// The bytes of a `SnapshotFile` on disk: as they are, or compressed by feature levels 17 to 29:
 ///
 ///     magic "KLSNAPZ1", number of bytes without compression (8)
 ///     per frame: its length (4), the length of its content (4), the content as a frame of Zstandard
 ///
 /// Numbers are little-endian. The content has its own checksums.
 enum SnapshotBytes {
-  private static let magic: [UInt8] = Array("KLSNAPZ1".utf8)
+  static let magic: [UInt8] = Array("KLSNAPZ1".utf8)
   private static let headerBytes = 16
-  private static let frameBytes = 1 << 20
+  static let frameBytes = 1 << 20
 
   /// The size of a compressed file's content; nil for any other file. Blocks.
   static func contentBytes(of path: String) -> Int? {
@@ -19,42 +18,6 @@ enum SnapshotBytes {
       header.starts(with: magic)
     else { return nil }
     return Int(clamping: header.number(at: 8, as: UInt64.self))
-  }
-
-  /// Writes a new file. Blocks.
-  struct Writer: Sendable {
-    let path: String
-    let isCompressed: Bool
-    private var fileBytes = 0
-    private var contentBytes = 0
-
-    init(path: String, isCompressed: Bool) { (self.path, self.isCompressed) = (path, isCompressed) }
-
-    mutating func append(_ content: [UInt8]) throws(FileError) {
-      guard isCompressed else { return try write(content) }
-      if fileBytes == 0 { try write(magic + [UInt8](repeating: 0, count: 8)) }
-      for start in stride(from: 0, to: content.count, by: frameBytes) {
-        let part = Array(content[start...].prefix(frameBytes))
-        guard let frame = zstd(ZSTD_compressBound(part.count), { ZSTD_compress($0, $1, part, part.count, 1) }) else {
-          throw FileError("compress", path, number: ENOMEM)
-        }
-        var lengths: [UInt8] = []
-        for length in [frame.count, part.count] { lengths.append(number: UInt32(length)) }
-        try write(lengths + frame)
-      }
-      contentBytes += content.count
-    }
-
-    func finish() throws(FileError) {
-      var size: [UInt8] = []
-      size.append(number: UInt64(contentBytes))
-      if isCompressed { try FileSystem.write(path, size, at: magic.count) }
-    }
-
-    private mutating func write(_ bytes: [UInt8]) throws(FileError) {
-      try FileSystem.writeSteadily(path, bytes, at: fileBytes)
-      fileBytes += bytes.count
-    }
   }
 
   /// Reads the content of either kind of file. Blocks.
@@ -104,7 +67,7 @@ enum SnapshotBytes {
     }
   }
 
-  private static func zstd(_ capacity: Int, _ call: (UnsafeMutableRawPointer?, Int) -> Int) -> [UInt8]? {
+  static func zstd(_ capacity: Int, _ call: (UnsafeMutableRawPointer?, Int) -> Int) -> [UInt8]? {
     var hasFailed = false
     let bytes = [UInt8](unsafeUninitializedCapacity: capacity) { buffer, count in
       let result = call(buffer.baseAddress, capacity)

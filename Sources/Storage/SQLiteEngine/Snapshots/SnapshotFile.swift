@@ -1,20 +1,18 @@
 import EventLoop
-import Glibc
 import Metadata
 import SQLTypes
 import SegmentedLog
 import StorageEngine
 
-/// A snapshot of all tablets in one file:
+/// A snapshot with the bytes of tablets, as backups and other replicas get it:
 ///
 ///     magic "KLSNAP01", index (8), length of the node's state (8), number of tablets (8), the node's state,
 ///     CRC-32C of all that (4)
 ///     per tablet: id (8), length (8), the SQLite file, CRC-32C of all that (4)
 ///
-/// Numbers are little-endian. The file may be compressed (`SnapshotBytes`).
+/// Numbers are little-endian, and pages lack their `PageChecksum`. A stored one may be compressed (`SnapshotBytes`).
 enum SnapshotFile {
   static let magic: [UInt8] = Array("KLSNAP01".utf8)
-  private static let chunkBytes = 1 << 20
 
   static func header(_ state: EngineState, tablets: Int) -> [UInt8] {
     var bytes = magic
@@ -61,62 +59,18 @@ enum SnapshotFile {
     }
   }
 
-  /// Unpacks a snapshot into a directory, which must be empty. Blocks.
-  static func unpack(_ path: String, into directory: EngineDirectory) throws(Failure) -> EngineState {
-    do throws(FileError) {
-      try FileSystem.remove(directory.restoring)
-      try FileSystem.createDirectory(directory.restoring)
+  /// Unpacks a stored snapshot into the directory `restoring`. Blocks.
+  static func unpack(_ path: String, into directory: EngineDirectory) -> Result<EngineState, SQLError> {
+    do throws(Failure) {
+      let unpacker: SnapshotUnpacker
+      do throws(FileError) { unpacker = try SnapshotUnpacker(into: directory) } catch { throw .file(error) }
+      var source = SnapshotBytes.Reader(path: path)
+      while unpacker.neededBytes > 0 { try unpacker.add(source.read(unpacker.neededBytes)) }
+      return .success(try unpacker.finish())
     } catch {
-      throw .file(error)
+      // The disk may be full: free what was unpacked so far.
+      try? FileSystem.remove(directory.restoring)
+      return .failure(error.sqlError)
     }
-    var source = SnapshotBytes.Reader(path: path)
-    let fixed = try source.read(32)
-    guard Array(fixed.prefix(8)) == magic else { throw .damaged("it does not begin as one") }
-    let (index, stateLength, count) = (
-      fixed.number(at: 8, as: UInt64.self), fixed.number(at: 16, as: UInt64.self), fixed.number(at: 24, as: UInt64.self)
-    )
-    guard stateLength <= 1 << 30, count <= 1 << 32 else { throw .damaged("its header") }
-    let state = try source.read(Int(stateLength))
-    var checksum = CRC32C()
-    fixed.withUnsafeBytes { checksum.update($0) }
-    state.withUnsafeBytes { checksum.update($0) }
-    try verify(checksum, &source, "its header")
-    for _ in 0..<count {
-      let start = try source.read(16)
-      let id = TabletID(rawValue: start.number(at: 0, as: UInt64.self))
-      var checksum = CRC32C()
-      start.withUnsafeBytes { checksum.update($0) }
-      let target = directory.restoringPath(id)
-      try copy(start.number(at: 8, as: UInt64.self), from: &source, to: target, &checksum)
-      try verify(checksum, &source, "tablet \(id)")
-    }
-    return EngineState(index: index, nodeState: state)
-  }
-
-  private static func copy(
-    _ length: UInt64, from source: inout SnapshotBytes.Reader, to target: String, _ checksum: inout CRC32C
-  ) throws(Failure) {
-    let descriptor = open(target, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw .file(FileError("create", target)) }
-    defer { Glibc.close(descriptor) }
-    var left = length
-    while left > 0 {
-      let chunk = try source.read(Int(min(left, UInt64(chunkBytes))))
-      chunk.withUnsafeBytes { checksum.update($0) }
-      var offset = 0
-      while offset < chunk.count {
-        let count = chunk.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress! + offset, $0.count - offset) }
-        if count < 0, errno == EINTR { continue }
-        guard count > 0 else { throw .file(FileError("write", target)) }
-        offset += count
-      }
-      left -= UInt64(chunk.count)
-    }
-  }
-
-  private static func verify(
-    _ checksum: CRC32C, _ source: inout SnapshotBytes.Reader, _ what: String
-  ) throws(Failure) {
-    guard try source.read(4).number(at: 0, as: UInt32.self) == checksum.value else { throw .damaged(what) }
   }
 }

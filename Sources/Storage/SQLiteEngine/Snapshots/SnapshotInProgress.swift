@@ -3,7 +3,7 @@ import Metadata
 import SQLTypes
 import StorageEngine
 
-/// A snapshot that is being written. A tablet's read transaction begins when its turn comes, or just before it changes.
+/// A snapshot that is being written. A tablet is fixed when its turn comes, or just before it changes.
 /// So even with very many tablets only those that changed meanwhile are open.
 @LoopActor
 final class SnapshotInProgress {
@@ -13,27 +13,25 @@ final class SnapshotInProgress {
   var isOvertaken = false
   /// Its place among the calls that bring entries, see `SQLiteEngine.acceptance`.
   let acceptance: UInt64
-  /// Tablets with an open read transaction, not written yet.
+  /// Tablets that are fixed, but not written yet.
   private var fixing: [TabletID: Task<Result<FixedTablet, EngineFailure>, Never>] = [:]
   /// Jobs that were accepted before it and not applied yet.
   private var underWay: [TabletID: ApplyLanes.Job]
   private let lanes: ApplyLanes
   private let workers: WorkerPool
-  private let directory: EngineDirectory
-  private let scratch: String?
+  private let sources: PageSource.Maker
+  private let isLost: (TabletID) -> Bool
 
-  init(
-    _ pending: Set<TabletID>, _ acceptance: UInt64, _ lanes: ApplyLanes, _ workers: WorkerPool,
-    _ directory: EngineDirectory, scratch: String?
-  ) {
-    (self.pending, self.acceptance, underWay) = (pending, acceptance, lanes.last)
-    (self.lanes, self.workers, self.directory, self.scratch) = (lanes, workers, directory, scratch)
+  init(_ pending: Set<TabletID>, _ acceptance: UInt64, _ engine: SQLiteEngine) {
+    (self.pending, self.acceptance, underWay) = (pending, acceptance, engine.lanes.last)
+    (lanes, workers, sources) = (engine.lanes, engine.workers, engine.history.sources)
+    isLost = { [weak engine] in engine?.tablets[$0]?.isLost == true }
   }
 
   /// Whether the tablet is in it and has not been read yet.
   func contains(_ id: TabletID) -> Bool { pending.contains(id) || fixing[id] != nil }
 
-  /// Runs the body with a tablet, which is closed afterwards.
+  /// Runs the body with a tablet, which is forgotten afterwards.
   func with<Value>(_ id: TabletID, _ body: @LoopActor (FixedTablet) async throws(SQLError) -> Value)
     async throws(SQLError) -> Value
   {
@@ -45,34 +43,45 @@ final class SnapshotInProgress {
     let value = try await body(tablet)
     try requireCurrent()
     fixing[id] = nil
-    await workers.run { tablet.close() }
     return value
   }
 
-  func read(_ id: TabletID, into take: SnapshotSink) async throws(SQLError) {
+  func read(
+    _ id: TabletID, if isNeeded: @LoopActor (SnapshotTablet) async throws(SQLError) -> Bool, into take: SnapshotSink
+  )
+    async throws(SQLError)
+  {
     try await with(id) { (tablet) async throws(SQLError) in
-      while let bytes = try await workers.run({ Result { () throws(SQLError) in try tablet.next() } }).get() {
+      guard try await isNeeded(SnapshotTablet(id: id, sizeBytes: tablet.sizeBytes, stamp: tablet.stamp)) else { return }
+      var part = SnapshotFile.Part(id, length: tablet.sizeBytes)
+      while part.offset < part.length {
+        let bytes: [UInt8]
+        (bytes, part) = try await workers.run { [part] in
+          var part = part
+          return Result { () throws(SQLError) in (part.framed(try tablet.bytes(from: part.offset)), part) }
+        }.get()
         try requireCurrent()
-        if !bytes.isEmpty { try await take(bytes) }
+        try await take(bytes)
       }
     }
   }
 
-  /// Opens the tablet's read transaction, once.
+  /// Takes the tablet's present version, once.
   func fixed(_ id: TabletID) -> Task<Result<FixedTablet, EngineFailure>, Never> {
     if let task = fixing[id] { return task }
     pending.remove(id)
-    let task = Task { @LoopActor [workers, scratch, path = directory.tabletPath(id)] in
-      await workers.run { Result { () throws(EngineFailure) in try FixedTablet(id, path: path, scratch: scratch) } }
+    let task = Task { @LoopActor [workers, sources, isLost = isLost(id)] () -> Result<FixedTablet, EngineFailure> in
+      guard !isLost else {
+        return .failure(EngineFailure(error: SQLError(.dataCorrupted, "this replica has lost tablet \(id)")))
+      }
+      return await workers.run { Result { () throws(EngineFailure) in try FixedTablet(id, sources) } }
     }
     fixing[id] = task
     return task
   }
 
   func close() async {
-    for task in fixing.values {
-      if case .success(let tablet) = await task.value { await workers.run { tablet.close() } }
-    }
+    for task in exchange(&fixing, with: [:]).values { _ = await task.value }
   }
 
   private func requireCurrent() throws(SQLError) {

@@ -5,7 +5,7 @@ import SQLite
 import StorageEngine
 import TabletSQL
 
-/// Reads a tablet's rows through a connection with an open read transaction.
+/// Reads the rows of one version of a tablet.
 @LoopActor
 final class SQLiteRows: TabletRows {
   private let connection: TabletConnection
@@ -22,13 +22,9 @@ final class SQLiteRows: TabletRows {
       connection = try await stored.connection(to: tablet)
       return
     }
-    connection = try await workers.run { [path = engine.directory.tabletPath(tablet)] in
-      Result { () throws(EngineFailure) in
-        let connection = try TabletConnection(path: path, tablet: tablet, purpose: .reader)
-        // SQLite takes its snapshot at the first read, so read now.
-        try connection.beginSnapshot()
-        return connection
-      }
+    if engine.tablets[tablet]?.isLost == true { try engine.checkUsable(tablet) }
+    connection = try await workers.run { [sources = engine.history.sources, spill = engine.spill] in
+      Result { () throws(EngineFailure) in try FixedTablet(tablet, sources).connection(spill) }
     }.get()
   }
 
@@ -63,6 +59,8 @@ final class SQLiteRows: TabletRows {
       await workers.run {
         cursor.rewind(connection)
         connection.close()
+        // The version keeps the tablet's file open.
+        for handle in connection.handles { (handle.file, handle.version) = (nil, nil) }
       }
     }
   }

@@ -9,14 +9,14 @@ import TabletSQL
 /// place of the first one.
 ///
 /// Triggers in the tablet's own file list what has changed since the copy began, with the former values
-/// (`noteChanges`). Each step reads the tablet as of one moment: it repeats what has changed since the last step, then
+/// (`ChangeList`). Each step reads the tablet as of one moment: it repeats what has changed since the last step, then
 /// copies the next rows by key. So the file always holds exactly the rows up to `position` as of some moment.
 ///
 /// Each replica fills its own, at its own pace. They become equal when they take the tablet's place, since that is an
 /// entry of the shard's log.
 ///
 /// Unchecked: one job at a time uses it.
-final class ShadowFile: @unchecked Sendable {
+final class ShadowFile: ShadowWork, @unchecked Sendable {
   let id: TabletID
   let table: TableDefinition
   /// All indexes of the table.
@@ -52,53 +52,7 @@ final class ShadowFile: @unchecked Sendable {
 
   private var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
   private var name: String { TabletSchema.quoted(TabletSchema.tableName(id)) }
-  private var keys: String { Self.list(former.keyNames) }
-
-  private static func list(_ names: [String]) -> String { names.map(TabletSchema.quoted).joined(separator: ", ") }
-
-  // MARK: The list of changes
-
-  private static let triggers = ["_kunlog_inserted", "_kunlog_deleted", "_kunlog_updated", "_kunlog_moved"]
-
-  /// Makes a tablet's file list its changes, within a transaction.
-  static func noteChanges(_ connection: TabletConnection, _ id: TabletID) throws(EngineFailure) -> FormerTable {
-    try forgetChanges(connection)
-    let former = try FormerTable(connection, id)
-    let database = try connection.database()
-    let table = TabletSchema.tableName(id)
-    var declarations: [String] = []
-    for name in former.allNames {
-      var text = TabletSchema.quoted(name)
-      if former.keyNames.contains(name) {
-        // Equal keys must be equal here too.
-        let column = try connection.checked { () throws(SQLiteError) in try database.column(name, of: table) }
-        text += " \(column.type) COLLATE \(column.collation.isEmpty ? "BINARY" : column.collation)"
-      }
-      declarations.append(text)
-    }
-    try connection.run(
-      "CREATE TABLE _kunlog_change (_kunlog_number INTEGER PRIMARY KEY, _kunlog_present, "
-        + "\(declarations.joined(separator: ", ")))")
-    let columns = list(former.allNames)
-    func note(_ row: String, isPresent: Bool) -> String {
-      let values = former.allNames.map { "\(row).\(TabletSchema.quoted($0))" }.joined(separator: ", ")
-      return "INSERT INTO _kunlog_change (_kunlog_present, \(columns)) VALUES (\(isPresent ? 1 : 0), \(values)); END"
-    }
-    let target = "ON \(TabletSchema.quoted(table)) BEGIN"
-    try connection.run("CREATE TRIGGER _kunlog_inserted AFTER INSERT \(target) \(note("NEW", isPresent: false))")
-    try connection.run("CREATE TRIGGER _kunlog_deleted AFTER DELETE \(target) \(note("OLD", isPresent: true))")
-    try connection.run("CREATE TRIGGER _kunlog_updated AFTER UPDATE \(target) \(note("OLD", isPresent: true))")
-    let key = list(former.keyNames)
-    try connection.run(
-      "CREATE TRIGGER _kunlog_moved AFTER UPDATE OF \(key) \(target) \(note("NEW", isPresent: false))")
-    return former
-  }
-
-  /// Ends that, within a transaction.
-  static func forgetChanges(_ connection: TabletConnection) throws(EngineFailure) {
-    for trigger in triggers { try connection.run("DROP TRIGGER IF EXISTS main.\(trigger)") }
-    try connection.run("DROP TABLE IF EXISTS main._kunlog_change")
-  }
+  private var keys: String { ChangeList.list(former.keyNames) }
 
   // MARK: Rows
 
@@ -204,6 +158,8 @@ final class ShadowFile: @unchecked Sendable {
     builtIndexes += 1
     return true
   }
+
+  func isFor(_ table: TableDefinition, _ indexes: [IndexDefinition]) -> Bool { fits(table, indexes) != nil }
 
   /// The indexes under the ids that they have got, in this file's order; nil: it was made for another definition.
   ///

@@ -40,7 +40,7 @@ struct TabletAlteration {
     _ connection: TabletConnection
   ) throws(EngineFailure) -> (effect: SchemaEffect, refusals: [TabletPart: String]) {
     let former = try FormerTable(connection, id)
-    try ShadowFile.forgetChanges(connection)
+    try ChangeList.drop(connection)
     try connection.setDefinitionIndex(table.definitionIndex)
     let wanted = Set(secondary.map(\.id))
     for index in former.indexes.subtracting(wanted).sorted() {

@@ -1,3 +1,4 @@
+import CSQLite
 import EventLoop
 import Metadata
 import SQLTypes
@@ -10,9 +11,10 @@ import TabletSQL
 /// and creating SQLite's files beside it.
 final class TabletMaker: Sendable {
   private let directory: EngineDirectory
-  private let hasOverlays: Bool
+  let hasOverlays: Bool
+  private let hasChecksums = Atomic(false)
   /// The reused connection, with an empty database between two tablets; nil: opened when needed.
-  private let kept = Mutex<TabletConnection?>(nil)
+  private let kept = Mutex<(connection: TabletConnection, hasChecksums: Bool)?>(nil)
 
   /// - Parameter hasOverlays: whether the tablets' committed rows are in a `RowStore`.
   init(_ directory: EngineDirectory, hasOverlays: Bool = false) {
@@ -20,6 +22,9 @@ final class TabletMaker: Sendable {
   }
 
   func close() { kept.withLock { $0 = nil } }
+
+  /// Files that are made from now on have a `PageChecksum` in each page.
+  func addChecksums() { hasChecksums.store(true, ordering: .relaxed) }
 
   /// Creates the file with its table and indexes, replacing an existing one. If SQLite refuses the definition, the file
   /// says so. Blocks.
@@ -47,18 +52,28 @@ final class TabletMaker: Sendable {
   ) throws(EngineFailure) -> (TabletSummary, [UInt8]) {
     let made: Result<(TabletSummary, [UInt8]), EngineFailure> = kept.withLock { kept in
       do throws(EngineFailure) {
+        let hasChecksums = hasChecksums.load(ordering: .relaxed)
         let connection =
-          if let kept { kept } else { try TabletConnection(path: nil, tablet: id, purpose: .applier) }
+          if let kept, kept.hasChecksums == hasChecksums { kept.connection } else {
+            try Self.connection(id, hasChecksums: hasChecksums)
+          }
         // If this fails, the connection is not reused.
         kept = nil
         let made = try make(connection, id, table, indexes: indexes, generation: generation, index: index)
-        kept = connection
+        kept = (connection, hasChecksums)
         return .success(made)
       } catch {
         return .failure(error)
       }
     }
     return try made.get()
+  }
+
+  private static func connection(_ id: TabletID, hasChecksums: Bool) throws(EngineFailure) -> TabletConnection {
+    let connection = try TabletConnection(path: nil, tablet: id, purpose: .applier)
+    var reserved = Int32(hasChecksums ? PageChecksum.reservedBytes : 0)
+    sqlite3_file_control(connection.handle, "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved)
+    return connection
   }
 
   /// Makes the tablet on the connection, copies the file's content, and rolls back.
@@ -106,6 +121,7 @@ extension TabletConnection {
     // File format write and read versions (sqlite.org/fileformat.html, 1.3.3): 2 is WAL.
     content[18] = 2
     content[19] = 2
+    if PageChecksum.isReserved(in: content) { PageChecksum.set(inPages: &content, first: 1) }
     return content
   }
 }

@@ -157,7 +157,8 @@ extension SQLiteEngine {
     transaction.isSealed = true
     transaction.isAdopted = true
     transactions[id] = transaction
-    for changeset in changesets.sorted(by: { $0.tabletID < $1.tabletID }) {
+    for changeset in changesets.sorted(by: { $0.tabletID < $1.tabletID })
+    where tablets[changeset.tabletID]?.isLost != true {
       await adopt(changeset, .transaction(id))
       transaction.locked.insert(changeset.tabletID)
     }

@@ -55,7 +55,7 @@ extension SQLiteEngine {
     for entry in entries {
       var (transaction, name): (EngineTransaction?, TransactionName?)
       if case .commit(let id, _, _) = entry { (transaction, name) = (transactions[id], id) }
-      for changeset in entry.changesets where tablets[changeset.tabletID] != nil {
+      for changeset in entry.changesets where tablets[changeset.tabletID]?.isLost == false {
         if let name, history[changeset.tabletID]?.catchUp(with: name) == true { continue }
         history.add(
           changeset, of: entry.index, by: transaction,

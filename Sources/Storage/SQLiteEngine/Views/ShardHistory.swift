@@ -35,6 +35,8 @@ final class ShardHistory {
   /// Most open files, besides those that transactions still read.
   private let maximumOpen: Int
   let store: PageStore
+  let damage = PageSource.DamageReports()
+  let sources: PageSource.Maker
   let maximumBytes: Int
   /// Covers nothing that an open transaction's snapshot does not.
   var oldestSnapshot: @LoopActor () -> Moment = { .never }
@@ -44,8 +46,6 @@ final class ShardHistory {
   /// That of the tablets which have no history yet.
   var beginning = TabletHistory.Beginning(at: 0)
   private let workers: WorkerPool
-  private let directory: EngineDirectory
-  private let closer: WorkerThread
   private var histories: [TabletID: TabletHistory] = [:]
   private var open: Set<TabletID> = []
   /// Files that are being opened.
@@ -62,11 +62,10 @@ final class ShardHistory {
     _ configuration: SQLiteEngineConfiguration, _ directory: EngineDirectory, _ workers: WorkerPool,
     closer: WorkerThread
   ) {
-    self.closer = closer
     store = PageStore(directory: directory.path, memoryBytes: configuration.forkMemoryBytes, closer: closer)
     maximumOpen = configuration.maximumOpenTablets
     maximumBytes = configuration.maximumHistoryBytes
-    self.directory = directory
+    sources = PageSource.Maker(directory: directory, store: store, closer: closer, damage: damage)
     self.workers = workers
   }
 
@@ -157,7 +156,7 @@ final class ShardHistory {
     histories[change.tabletID] = TabletHistory(change.tabletID, index: index, .init(at: index))
   }
 
-  /// The tablet's file was replaced by another replica's.
+  /// The tablet's file was lost, or replaced by another replica's.
   func replace(_ tablet: TabletID, at index: UInt64) {
     sequence += 1
     let history = history(of: tablet, index: index)
@@ -176,7 +175,7 @@ final class ShardHistory {
     for task in opening.values { _ = await task.value }
     for tablet in Array(histories.keys) { remove(tablet) }
     departures = []
-    try? await closer.run {}
+    try? await sources.closer.run {}
   }
 
   // MARK: Tablets that move away
@@ -220,15 +219,9 @@ final class ShardHistory {
 
   private func findNewest(_ history: TabletHistory) async -> EngineFailure? {
     let (tablet, schema, present) = (history.tablet, history.schema, history.source)
-    let (path, store, closer) = (directory.tabletPath(tablet), store, closer)
-    let result = await workers.run {
+    let result = await workers.run { [sources] in
       Result { () throws(EngineFailure) in
-        let source: PageSource
-        if let present {
-          source = present
-        } else {
-          source = try PageSource(path: path, tablet: tablet, store, closer: closer)
-        }
+        let source = if let present { present } else { try sources.open(tablet) }
         return (source, try source.indexedVersion())
       }
     }

@@ -14,18 +14,20 @@ final class BackupSource {
   private static let keepMicroseconds: Int64 = 3600 * 1_000_000
   private static let stallMilliseconds = 600_000
   private static let messageBytes = 256 << 10
+  /// A backup keeps a larger tablet in files of its own, so that the next one need not read it again.
+  private static let stampedBytes = 1 << 20
 
   private let service: StorageService
+  private let replica: Replica<ShardStateMachine>
   /// By backup; `until` is in microseconds since 1970, by `ProcessClock`. `record` is the backup's last one of the metadata log.
   private var holds: [Int64: (after: UInt64, until: Int64, record: UInt64?)] = [:]
   /// Has a line for each hold, so that a node that starts again does not trim its log.
   private var holdsPath: String { service.configuration.dataDirectory + "/backup-holds" }
   private var timesPath: String { service.configuration.dataDirectory + "/backup-times" }
   private var isSending = false
-  private var scratch: String { service.configuration.dataDirectory + "/backup" }
 
-  init(_ service: StorageService) {
-    self.service = service
+  init(_ service: StorageService, _ replica: Replica<ShardStateMachine>) {
+    (self.service, self.replica) = (service, replica)
     service.machine.neededIndexes.append { [weak self] in
       self?.holds.values.filter { $0.until > ProcessClock.now() }.map { $0.after &+ 1 }.min()
     }
@@ -39,7 +41,6 @@ final class BackupSource {
       if numbers.count == 3 { holds[numbers[0]] = (UInt64(clamping: numbers[1]), numbers[2], record) }
     }
     service.backupTimes = BackupTimes(text: (try? FileSystem.readText(timesPath)) ?? "")
-    try? FileSystem.remove(scratch)
   }
 
   func register(on server: RPCServer) {
@@ -55,7 +56,7 @@ final class BackupSource {
     }
     server.handleStream(BackupMethods.readSnapshot) { [self] request, writer, _ in
       try await catchUp(request)
-      try await sendSnapshot(for: request.backup, writer)
+      try await sendSnapshot(for: request.backup, known: request.knownTablets, writer)
     }
     server.handleStream(BackupMethods.readLog) { [self] request, writer, _ in
       try await catchUp(request)
@@ -94,44 +95,49 @@ final class BackupSource {
     do throws(ReplicaError) { try await service.replica.readIndex() } catch { throw RPCError(.unavailable, "\(error)") }
   }
 
-  private func sendSnapshot(for backup: Int64, _ writer: RPCWriter<Kunlog_Storage_V1_SnapshotBytes>) async throws {
+  private func sendSnapshot(
+    for backup: Int64, known: [UInt64: String], _ writer: RPCWriter<Kunlog_Storage_V1_SnapshotBytes>
+  ) async throws {
     guard !isSending else { throw RPCError(.resourceExhausted, "it gives its state to another backup") }
+    guard service.engine.wantedTablets.isEmpty else {
+      throw RPCError(.failedPrecondition, "it still has to fetch tablets from other replicas")
+    }
     isSending = true
     defer { isSending = false }
-    let sizes = await service.engine.statistics().sizes.values
-    try requireRoom(for: sizes.max() ?? 0)
-    let size = sizes.reduce(0, +)
+    var size = await service.engine.statistics().sizes.values.reduce(0, +)
     keep(after: service.machine.appliedIndex, for: backup)
-    try await service.machine.snapshot { (index, nodeState, onFixed) async throws(SQLError) in
-      try await service.engine.readSnapshot(
-        of: nil, index: index, nodeState: nodeState, scratch: scratch, onFixed: onFixed
-      ) {
-        (bytes) async throws(SQLError) in
-        keep(after: index, for: backup)
-        for start in stride(from: 0, to: bytes.count, by: Self.messageBytes) {
-          let content = Data(bytes[start...].prefix(Self.messageBytes))
-          try await send(.with { ($0.index, $0.sizeBytes, $0.content) = (index, size, content) }, writer)
+    do {
+      try await service.machine.checkpoints.snapshot { (index, nodeState, onFixed) async throws(SQLError) in
+        try await service.engine.readSnapshot(of: nil, index: index, nodeState: nodeState, onFixed: onFixed) {
+          (tablet) async throws(SQLError) in
+          guard service.engine.isDurable else { return true }
+          let stamp = tablet.sizeBytes < Self.stampedBytes ? "" : "\(replica.disk)-\(tablet.stamp)"
+          let start = Kunlog_Storage_V1_TabletStart.with {
+            ($0.id, $0.stamp, $0.isKnown) = (tablet.id.rawValue, stamp, known[tablet.id.rawValue] == stamp)
+          }
+          if start.isKnown { size -= min(size, UInt64(tablet.sizeBytes)) }
+          try await send(.with { ($0.index, $0.sizeBytes, $0.tablet) = (index, size, start) }, writer)
+          return !start.isKnown
+        } into: { (bytes) async throws(SQLError) in
+          keep(after: index, for: backup)
+          for start in stride(from: 0, to: bytes.count, by: Self.messageBytes) {
+            let content = Data(bytes[start...].prefix(Self.messageBytes))
+            try await send(.with { ($0.index, $0.sizeBytes, $0.content) = (index, size, content) }, writer)
+          }
         }
       }
+    } catch let error as SQLError {
+      throw RPCError(.unavailable, error.message)
     }
   }
 
-  /// Gives up on a backup that takes nothing, because the tablets' write-ahead logs grow meanwhile.
+  /// Gives up on a backup that takes nothing, because the tablets' former pages are kept for it.
   private func send<Part>(_ part: Part, _ writer: RPCWriter<Part>) async throws(SQLError) {
     let sending = Task { @LoopActor in try await writer.send(part) }
     let limit = LoopTimer(afterMilliseconds: Self.stallMilliseconds) { sending.cancel() }
     defer { limit.cancel() }
     do { try await sending.value } catch {
       throw SQLError(.connectionFailure, "the backup takes no more data: \(error)")
-    }
-  }
-
-  /// A backup must not fill the disk of the shard's log.
-  private func requireRoom(for copyBytes: UInt64) throws {
-    let needed = copyBytes + (64 << 20)
-    let free = try FileSystem.space(service.configuration.dataDirectory).freeBytes
-    guard free >= needed else {
-      throw RPCError(.resourceExhausted, "its disk has \(free >> 20) MB free, and a snapshot needs \(needed >> 20) MB")
     }
   }
 

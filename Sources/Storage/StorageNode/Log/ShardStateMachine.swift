@@ -31,11 +31,10 @@ package final class ShardStateMachine: StateMachine {
     var lastPart: (key: TransactionParts.Key, number: UInt32)?
   }
 
-  /// Most entries between two checkpoints.
-  private static let entriesPerCheckpoint: UInt64 = 4096
-  private static let checkpointMilliseconds = 5000
   /// Compute nodes have this long to tell a new leader which snapshots they still read.
   private static let handoverMilliseconds = 10_000
+  /// A new leader with lost tablets serves only if it could not hand over within this time.
+  private static let lostMilliseconds: UInt64 = 3000
 
   let engine: any StorageEngine
   let clock = ShardClock()
@@ -88,7 +87,6 @@ package final class ShardStateMachine: StateMachine {
   var sequence: UInt64 = 0
   /// Whether the last entry has asked followers to keep commits.
   var followersKeepHistory = false
-  private var isClosed = false
   /// Held while entries are applied, and while a snapshot of the tablets begins.
   let gate = SerialGate()
   /// What `applyAtOnce` has left to `apply`. It holds the gate meanwhile.
@@ -97,10 +95,8 @@ package final class ShardStateMachine: StateMachine {
   private var demotion: Task<Void, Never>?
   /// Takes the locks of prepared transactions before this leader serves.
   private var adoption: Task<Void, Never>?
-  private var checkpointedIndex: UInt64
-  private var isCheckpointing = false
+  private(set) var checkpoints: ShardCheckpoints!
   let encoder = WorkerThread(name: "state")
-  private var checkpointTimer: LoopTimer?
 
   /// Creates the state machine of an engine that was just opened.
   package init(engine: any StorageEngine, opened: EngineState, nodeID: UInt64, logger: Logger) throws {
@@ -112,24 +108,18 @@ package final class ShardStateMachine: StateMachine {
     state = try ShardState(encoded: opened.nodeState)
     partsSince = state.hasOpenParts ? 0 : nil
     appliedIndex = opened.index
-    checkpointedIndex = opened.index
-    checkpointTimer = LoopTimer(
-      afterMilliseconds: Self.checkpointMilliseconds, repeatMilliseconds: Self.checkpointMilliseconds
-    ) { [weak self] in
-      guard let self else { return }
-      Task { await self.checkpoint() }
-    }
+    checkpoints = ShardCheckpoints(self, at: opened.index, logger: logger)
   }
 
   /// Writes a last checkpoint. Nothing may be applied afterwards.
   package func close() async {
-    isClosed = true
-    checkpointTimer?.cancel()
     await adoption?.value
     await demotion?.value
-    await checkpoint()
+    await checkpoints.close()
     encoder.shutdown()
   }
+
+  var lostTablets: Set<TabletID> { engine.wantedTablets.filter { engine.tablets[$0]?.isLost == true } }
 
   // MARK: StateMachine
 
@@ -172,6 +162,7 @@ package final class ShardStateMachine: StateMachine {
       await gate.enter()
     }
     defer { gate.leave() }
+    checkpoints.followFeatureLevel()
     var batch = unfinished.take() ?? Batch()
     let fences = state.fences
     for entry in entries[batch.outputs.count...] {
@@ -213,9 +204,7 @@ package final class ShardStateMachine: StateMachine {
   /// The engine has accepted the batch.
   private func conclude(_ batch: Batch, through last: UInt64, changesFences: Bool) {
     appliedIndex = max(appliedIndex, last)
-    if appliedIndex - checkpointedIndex >= Self.entriesPerCheckpoint, !isCheckpointing {
-      Task { await self.checkpoint() }
-    }
+    checkpoints.noteApplied()
     for transaction in batch.prepared { onPrepared?(transaction) }
     for (transaction, index) in batch.finished {
       whenEffective(index) { [weak self] error in if error == nil { self?.onFinished?(transaction) } }
@@ -267,7 +256,7 @@ package final class ShardStateMachine: StateMachine {
     error.sqlState == .serializationFailure ? .debug : .critical
   }
 
-  private func fail(_ reason: String, level: Logger.Level = .critical) {
+  func fail(_ reason: String, level: Logger.Level = .critical) {
     logger.log(level: level, "\(reason)")
     let told = onFailure
     onFailure = nil
@@ -415,46 +404,9 @@ package final class ShardStateMachine: StateMachine {
     return .finished(prepared, .commit(prepared.transaction, prepared.committed(by: decisionIndex), index: index))
   }
 
-  package func writeSnapshot(to path: String) async throws -> UInt64 {
-    let index = try await snapshot { (index, nodeState, onFixed) async throws(SQLError) in
-      try await engine.writeSnapshot(
-        to: path, index: index, nodeState: nodeState, isCompressed: featureLevel() >= FeatureLevel.compaction,
-        onFixed: onFixed)
-    }
-    // Else a restart would find the tablets behind the snapshot and restore it.
-    await checkpoint()
-    return index
-  }
+  package func writeSnapshot(to path: String) async throws -> UInt64 { try await checkpoints.writeSnapshot(to: path) }
 
   package func stateBytes(inSnapshot path: String) async -> Int? { await engine.stateBytes(inSnapshot: path) }
-
-  /// Lets the engine take a snapshot: no entry is applied until it calls `onFixed`. Returns the snapshot's index.
-  ///
-  /// Waits while a large transaction is being logged or is prepared, because the node's state must fit into memory.
-  @discardableResult
-  func snapshot(
-    _ take:
-      @LoopActor (_ index: UInt64, _ nodeState: [UInt8], _ onFixed: @escaping @LoopActor () -> Void)
-      async throws(SQLError) -> Void
-  ) async throws -> UInt64 {
-    while !isClosed {
-      let index: UInt64? = try await pausing { resume in
-        guard !state.hasSpilled else { return nil }
-        let index = appliedIndex
-        let nodeState = try await encoded(state)
-        do throws(SQLError) {
-          try await take(index, nodeState, resume)
-        } catch {
-          if error.sqlState == .dataCorrupted { fail("\(error)") }
-          throw error
-        }
-        return index
-      }
-      if let index { return index }
-      try await loopSleep(milliseconds: 50)
-    }
-    throw ReplicaError.stopped
-  }
 
   /// Applies no entry until the body calls `resume` or returns.
   func pausing<Value>(
@@ -492,7 +444,7 @@ package final class ShardStateMachine: StateMachine {
   private func take(_ restored: EngineState) throws {
     state = try ShardState(encoded: restored.nodeState)
     partsSince = state.hasOpenParts ? 0 : nil
-    (appliedIndex, checkpointedIndex) = (restored.index, restored.index)
+    (appliedIndex, checkpoints.index) = (restored.index, engine.isDurable ? 0 : restored.index)
     clock.forget()
     onFences?()
   }
@@ -503,12 +455,16 @@ package final class ShardStateMachine: StateMachine {
     guard isLeader else { return stepDown() }
     leadership += 1
     engine.setFences(Set(state.fences.keys))
-    guard demotion != nil || !state.prepared.isEmpty || !engine.isSettled else { return lead(in: term) }
+    guard demotion != nil || !state.prepared.isEmpty || !engine.isSettled || !engine.wantedTablets.isEmpty else {
+      return lead(in: term)
+    }
     let (number, earlier) = (leadership, demotion)
     adoption = Task {
       await earlier?.value
       // Everything that earlier leaders have acknowledged must be visible here.
       do throws(SQLError) { try await engine.settle(nil) } catch { return }
+      let deadline = Loop.now + Self.lostMilliseconds * 1_000_000
+      while isElected, Loop.now < deadline, !lostTablets.isEmpty { try? await loopSleep(milliseconds: 20) }
       await self.adoptPrepared(number, in: term)
     }
   }
@@ -556,32 +512,6 @@ package final class ShardStateMachine: StateMachine {
       } else if !member.id.bytes.isEmpty {
         state.recent.append(CommitsBeforeEpochs.Transaction(id: member.id, index: index, affected: member.affected))
       }
-    }
-  }
-
-  /// Encodes the state on a worker thread: thousands of transactions take milliseconds.
-  private func encoded(_ state: ShardState) async throws -> [UInt8] {
-    try await encoder.run { try state.encoded() }
-  }
-
-  private func checkpoint() async {
-    guard !isCheckpointing, appliedIndex > checkpointedIndex else { return }
-    isCheckpointing = true
-    defer { isCheckpointing = false }
-    await gate.enter()
-    let index = appliedIndex
-    let state = state
-    gate.leave()
-    guard state.parts.isEmpty, !state.hasSpilled else { return }
-    do {
-      try await engine.settle(nil)
-      try await engine.checkpoint(at: index, nodeState: encoded(state))
-      checkpointedIndex = max(checkpointedIndex, index)
-    } catch let error as SQLError where error.sqlState == .dataCorrupted {
-      fail("\(error)")
-    } catch {
-      // A missing checkpoint only makes the next start slower.
-      logger.warning("no checkpoint at \(index): \(error)")
     }
   }
 }

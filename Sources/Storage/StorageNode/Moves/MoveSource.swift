@@ -205,6 +205,7 @@ final class MoveSource {
     guard let summary = machine.engine.tablets[tablet], let route = image.tablets[tablet],
       let table = image.tables[route.tableID]
     else { return nil }
+    guard !summary.isLost else { throw MoveFailure("this replica has lost its file of table \"\(table.name)\"") }
     guard summary.conflicts == 0 else {
       throw MoveFailure(.final, "table \"\(table.name)\" is set aside: first run kunlog table recover")
     }

@@ -1,6 +1,5 @@
 import EventLoop
 import FoundationEssentials
-import Logging
 import Metadata
 import ProtocolStorage
 import RPC
@@ -20,24 +19,20 @@ final class TabletService {
     init(_ tablets: [TabletID]) { self.tablets = tablets }
   }
 
-  /// How long to wait for an entry that is committed, or about to be.
+  /// How long to wait for a mark.
   private static let patienceMilliseconds: UInt64 = 30_000
   private static let conflictsPerRead = 256
+  /// The pace at which a tablet is sent, at most.
+  private static let bytesPerSecond = 128 << 20
 
   private let service: StorageService
   private let replica: Replica<ShardStateMachine>
-  private let logger: Logger
+  private let repair: TabletRepair
   private var expectations: [UInt64: Expectation] = [:]
-  /// Whether it sends or receives a tablet.
-  private var isCopying = false
   private var machine: ShardStateMachine { service.machine }
-  private var scratch: String { service.configuration.dataDirectory + "/rebuild" }
 
-  init(_ service: StorageService, _ replica: Replica<ShardStateMachine>, logger: Logger) {
-    self.replica = replica
-    self.service = service
-    self.logger = logger
-    try? FileSystem.remove(scratch)
+  init(_ service: StorageService, _ replica: Replica<ShardStateMachine>, _ repair: TabletRepair) {
+    (self.service, self.replica, self.repair) = (service, replica, repair)
   }
 
   func register(on server: RPCServer) {
@@ -52,11 +47,13 @@ final class TabletService {
       return .with { $0.index = index }
     }
     server.handle(TabletMethods.rebuild) { [self] request, _ in
-      try await copying(request) { try await rebuild(request) }
+      try service.check(request.clusterID, request.shardID)
+      try await rebuild(request)
       return .init()
     }
     server.handleStream(TabletMethods.read) { [self] request, writer, _ in
-      try await copying(request) { try await sendTablet(request, writer) }
+      try service.check(request.clusterID, request.shardID)
+      try await sendTablet(request, writer)
     }
     server.handleStream(TabletMethods.conflicts) { [self] request, writer, _ in
       try service.check(request.clusterID, request.shardID)
@@ -91,6 +88,9 @@ final class TabletService {
   private func sendChecksums(
     _ request: TabletMethods.ChecksumsRequest, _ writer: RPCWriter<TabletMethods.ChecksumsResponse>
   ) async throws {
+    guard machine.lostTablets.isEmpty else {
+      throw RPCError(.failedPrecondition, "it still has to fetch tablets from other replicas")
+    }
     let expectation = Expectation(request.tabletIds.map { TabletID(rawValue: $0) })
     expectations[request.mark] = expectation
     defer {
@@ -123,36 +123,10 @@ final class TabletService {
 
   // MARK: Rebuilding
 
-  private func copying(_ request: TabletMethods.Request, _ body: @LoopActor () async throws -> Void) async throws {
-    try service.check(request.clusterID, request.shardID)
-    guard !isCopying else { throw RPCError(.resourceExhausted, "it is copying another tablet") }
-    isCopying = true
-    defer { isCopying = false }
-    try await body()
-  }
-
   private func rebuild(_ request: TabletMethods.Request) async throws {
-    let tablet = TabletID(rawValue: request.tabletID)
-    guard let source = service.feed.image.nodes[NodeID(rawValue: request.sourceNodeID)] else {
-      throw RPCError(.notFound, "it does not know node \(request.sourceNodeID)")
-    }
-    let channel = RPCChannel(host: source.host, port: source.port, tls: service.configuration.tls)
-    defer { channel.close() }
-    try await machine.pausing { resume in
-      // A replica that is elected from now on serves only after the tablet is replaced.
-      guard replica.status.role != .leader else { throw RPCError(.failedPrecondition, "it leads the shard") }
-      var request = request
-      request.minimumIndex = machine.appliedIndex
-      try await service.engine.replace(tablet) { (path) async throws(SQLError) in
-        resume()
-        do { try await fetch(request, from: channel, to: path) } catch {
-          throw SQLError(.connectionFailure, "cannot copy the tablet from \(source.name): \(error)")
-        }
-      }
-    }
-    logger.warning("replaced tablet \(tablet) by that of \(source.name)")
-    // The last snapshot may contain the old file, and would bring it back after a crash of the machine.
-    guard replica.status.snapshotIndex > 0 else { return }
+    try await repair.fetch(TabletID(rawValue: request.tabletID), from: NodeID(rawValue: request.sourceNodeID))
+    // Below feature level 30 the last snapshot may contain the old file, and would bring it back after a crash of the machine.
+    guard !service.engine.isDurable, replica.status.snapshotIndex > 0 else { return }
     while true {
       do throws(ReplicaError) {
         try await replica.takeSnapshot()
@@ -165,30 +139,24 @@ final class TabletService {
     }
   }
 
-  private func fetch(_ request: TabletMethods.Request, from channel: RPCChannel, to path: String) async throws {
-    let reader = channel.serverStream(TabletMethods.read, request)
-    defer { reader.cancel() }
-    let thread = WorkerThread(name: "rebuild")
-    defer { thread.shutdown() }
-    var size = 0
-    while let part = try await reader.next() {
-      // A tablet must not contain entries that the log lacks.
-      try await wait(for: "entry \(part.index)") { machine.appliedIndex >= part.index }
-      try await thread.run { [size] in try FileSystem.writeSteadily(path, Array(part.content), at: size) }
-      size += part.content.count
-    }
-  }
-
   private func sendTablet(
     _ request: TabletMethods.Request, _ writer: RPCWriter<Kunlog_Storage_V1_SnapshotBytes>
   ) async throws {
-    try await wait(for: "entry \(request.minimumIndex)") { machine.appliedIndex >= request.minimumIndex }
+    let tablet = TabletID(rawValue: request.tabletID)
+    try await replica.reach(request.minimumIndex)
+    guard !service.engine.wantedTablets.contains(tablet) else {
+      throw RPCError(.failedPrecondition, "it has to fetch this tablet too")
+    }
+    let pace = BytePace(bytesPerSecond: Self.bytesPerSecond)
     try await machine.pausing { resume in
       let index = machine.appliedIndex
       try await service.engine.readSnapshot(
-        of: [TabletID(rawValue: request.tabletID)], index: index, nodeState: [], scratch: scratch, onFixed: resume
+        of: [tablet], index: index, nodeState: [], onFixed: resume, isNeeded: { _ in true }
       ) { (bytes) async throws(SQLError) in
-        do throws(RPCError) { try await writer.send(.with { ($0.index, $0.content) = (index, Data(bytes)) }) } catch {
+        do {
+          try await writer.send(.with { ($0.index, $0.content) = (index, Data(bytes)) })
+          try await pace.wait(after: bytes.count)
+        } catch {
           throw SQLError(.connectionFailure, "the other replica takes no more data: \(error)")
         }
       }

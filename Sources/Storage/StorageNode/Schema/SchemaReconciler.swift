@@ -318,6 +318,7 @@ package final class SchemaReconciler {
         changes.append(.create(tablet.id, table, indexes: indexes, generation: tablet.generation))
         continue
       }
+      guard !present.isLost else { continue }
       if present.generation < tablet.generation {
         changes.append(.clear(tablet.id, generation: tablet.generation))
       }

@@ -49,7 +49,11 @@ final class ShardMembers {
     feed.observe { [weak self] in self?.look() }
   }
 
-  func register(at server: RPCServer, _ service: StorageService) {
+  func register(at server: RPCServer, _ service: StorageService, _ repair: TabletRepair) {
+    admin.objection = { [replica] node in
+      let isVoter = replica.status.members.contains { $0.id == node && $0.isVoter }
+      return await repair.objection(to: NodeID(rawValue: node), isLearner: !isVoter)
+    }
     admin.drain = { [service] in await service.drain(seconds: 1) }
     admin.resume = { [service] in service.holds = .nothing }
     admin.register(at: server)

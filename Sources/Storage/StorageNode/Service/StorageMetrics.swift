@@ -99,6 +99,9 @@ extension StorageService {
       "kunlog_storage_set_aside_tablets",
       "Tablets that serve no statements, because logged changes conflict with them.",
       engine.tablets.values.count { $0.conflicts > 0 })
+    set.gauge(
+      "kunlog_storage_unchecked_tablets", "Tablets from before feature level 30, whose pages have no checksums.",
+      tablets.uncheckedTablets)
     set.gauge("kunlog_storage_tablets_size_bytes", "Size of the tablets' files.", tablets.sizeBytes)
     if let space = try? FileSystem.space(configuration.dataDirectory) {
       set.gauge(
@@ -118,6 +121,7 @@ extension StorageNode {
       "kunlog_storage_shard_info", "The shard that this node serves; always 1.", 1,
       ("shard", "\(configuration.shardID)"))
     space?.addMetrics(to: &set)
+    repair?.addMetrics(to: &set)
     if let replica { set.add(replica.metrics) }
     set.add(server.metrics)
     return set

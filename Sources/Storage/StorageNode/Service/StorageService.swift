@@ -395,6 +395,7 @@ final class StorageService {
       $0.tablets = UInt64(statistics.tablets)
       $0.sizeBytes = statistics.sizeBytes
       $0.setAsideTabletIds = engine.tablets.filter { $0.value.conflicts > 0 }.keys.map(\.rawValue).sorted()
+      $0.wantedTabletIds = engine.wantedTablets.map(\.rawValue).sorted()
       $0.awaitedNodeIds = fullsync?.awaitedNodes.map(\.rawValue) ?? []
       $0.slotLagBytes = streams.lagBytes
       $0.archivedMetadataIndexes = archivedMetadataIndexes()

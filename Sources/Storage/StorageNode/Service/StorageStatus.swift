@@ -27,6 +27,8 @@ package struct StorageStatus: Sendable, Hashable {
   package var featureLevel: UInt32?
   /// Tablets that serve no statements, because logged changes conflict with them.
   package var setAside: [TabletID]
+  /// Tablets that it still has to fetch from another replica.
+  package var wantedTablets: [TabletID]
   /// At the leader: the followers because of which commits do not reach the shard's fullsync level.
   package var awaitedNodes: [NodeID]
   /// How much of the log each replication slot still needs.
@@ -46,6 +48,7 @@ package struct StorageStatus: Sendable, Hashable {
       openTransactions: Int(wire.openTransactions), space: DiskSpace(wire),
       featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel,
       setAside: wire.setAsideTabletIds.map { TabletID(rawValue: $0) },
+      wantedTablets: wire.wantedTabletIds.map { TabletID(rawValue: $0) },
       awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) }, slotLagBytes: wire.slotLagBytes,
       mysql: wire.hasMysql ? wire.mysql : nil)
   }

@@ -29,6 +29,7 @@ final class SpaceKeeper {
   }
 
   func start() {
+    service.machine.neededIndexes.append { [weak self] in self?.indexForFollowers }
     timer = LoopTimer(afterMilliseconds: Self.lookMilliseconds, repeatMilliseconds: Self.lookMilliseconds) {
       [weak self] in
       guard let self, !exchange(&isTidying, with: true) else { return }
@@ -48,6 +49,15 @@ final class SpaceKeeper {
     set.counter("kunlog_storage_compactions_total", "Tablets that this leader has compacted.", compactor.count)
   }
 
+  private var tabletBytes: Int { Int(measured?.sizes.values.reduce(0, +) ?? 0) }
+
+  /// At the leader: the first entry that a late follower needs, as long as the log costs less than its tablets would.
+  private var indexForFollowers: UInt64? {
+    let limit = min(tabletBytes / 2, replica.configuration.heldBytes * 3 / 4)
+    let matched = replica.status.members.compactMap(\.matchIndex).filter { $0 + 1 >= replica.status.firstIndex }
+    return matched.filter { replica.logBytes(after: $0) < limit }.min().map { $0 + 1 }
+  }
+
   private func tidy() async {
     let engine = service.engine
     // Entries that are applied in the background may change sizes yet.
@@ -61,7 +71,8 @@ final class SpaceKeeper {
         self.isCompacting = false
       }
     }
-    let use = await replica.spaceUse(stateBytes: Int(sizes.values.reduce(0, +)))
+    // The snapshot of durable tablets holds none of their bytes.
+    let use = await replica.spaceUse(stateBytes: engine.isDurable ? 0 : tabletBytes)
     let decision = policy.look(at: use, atMilliseconds: Loop.now / 1_000_000)
     // The replica logs why one fails.
     if decision.takesSnapshot, hasRoom(for: use) { _ = try? await replica.takeSnapshot() }

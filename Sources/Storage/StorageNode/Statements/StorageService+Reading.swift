@@ -40,6 +40,8 @@ extension StorageService {
     {
       return .staleRoute(tablet, requiredIndex: feed.index)
     }
+    // Another replica answers instead of a follower that lacks the tablet.
+    if !machine.isLeader, engine.wantedTablets.contains(tablet) { return .notLeader }
     guard let summary = engine.tablets[tablet] else {
       // It is just being created or dropped, and the shard has not caught up with the metadata.
       return .staleRoute(tablet, requiredIndex: feed.index)

@@ -1,0 +1,148 @@
+import EventLoop
+import Logging
+import Metadata
+import Replica
+import SQLTypes
+import StorageEngine
+
+/// Takes a shard's checkpoints and snapshots, each between two batches of entries.
+@LoopActor
+final class ShardCheckpoints {
+  private static let lookMilliseconds = 5000
+  /// A checkpoint that syncs waits for a pause in the log, but no longer than so many looks. A start replays that much work.
+  private static let looksPerSync = 6
+  /// Most entries between two checkpoints that do not sync.
+  private static let entriesWithoutSync: UInt64 = 4096
+
+  private unowned let machine: ShardStateMachine
+  private let logger: Logger
+  private var engine: any StorageEngine { machine.engine }
+  /// The entry of the last checkpoint.
+  var index: UInt64
+  /// Whether no replica has the tablets that this one has lost.
+  var areLostEverywhere = false
+  private var lastLook = (index: UInt64(0), count: 0)
+  private var isTaking = false
+  /// Held during a checkpoint, and during a snapshot that is one.
+  private let turn = SerialGate()
+  private var isClosed = false
+  private var timer: LoopTimer?
+
+  init(_ machine: ShardStateMachine, at index: UInt64, logger: Logger) {
+    (self.machine, self.index, self.logger) = (machine, index, logger)
+    timer = LoopTimer(afterMilliseconds: Self.lookMilliseconds, repeatMilliseconds: Self.lookMilliseconds) {
+      [weak self] in self?.look()
+    }
+  }
+
+  /// Takes the last one.
+  func close() async {
+    isClosed = true
+    timer?.cancel()
+    await take()
+  }
+
+  func followFeatureLevel() {
+    if !engine.isDurable, machine.featureLevel() >= FeatureLevel.durableTablets { engine.makeDurable() }
+  }
+
+  func noteApplied() {
+    if machine.appliedIndex - index >= Self.entriesWithoutSync, !engine.isDurable { takeSoon() }
+  }
+
+  private func look() {
+    followFeatureLevel()
+    let isPause = lastLook.index == machine.appliedIndex
+    lastLook = (machine.appliedIndex, lastLook.count + 1)
+    if !engine.isDurable || isPause || lastLook.count >= Self.looksPerSync { takeSoon() }
+  }
+
+  private var isDue: Bool { machine.appliedIndex > index || engine.hasUnsyncedChanges }
+
+  private func takeSoon() {
+    guard isDue, !exchange(&isTaking, with: true) else { return }
+    LoopActor.start { [machine] in
+      if !self.isClosed { await machine.checkpoints.take() }
+      self.isTaking = false
+    }
+  }
+
+  private func take() async {
+    await turn.enter()
+    defer { turn.leave() }
+    do {
+      try await machine.pausing { resume in
+        let (reached, state) = (machine.appliedIndex, machine.state)
+        // The parts of a transaction are replayed, so that it is known where they begin.
+        guard isDue, state.parts.isEmpty, !state.hasSpilled else { return }
+        lastLook.count = 0
+        try await engine.checkpoint(
+          at: reached, nodeState: { () async throws(SQLError) in try await self.encoded(state) }, onFixed: resume)
+        index = max(index, reached)
+      }
+    } catch let error as SQLError where engine.isFatal(error) {
+      machine.fail("\(error)")
+    } catch {
+      // A missing checkpoint only makes the next start slower.
+      logger.warning("no checkpoint at \(machine.appliedIndex): \(error)")
+    }
+  }
+
+  /// Encodes the state on a worker thread: thousands of transactions take milliseconds.
+  private func encoded(_ state: ShardState) async throws(SQLError) -> [UInt8] {
+    do { return try await machine.encoder.run { try state.encoded() } } catch {
+      throw SQLError(.internalError, "the shard's state cannot be encoded: \(error)")
+    }
+  }
+
+  // MARK: Snapshots
+
+  /// Returns 0 if it has taken none.
+  func writeSnapshot(to path: String) async throws -> UInt64 {
+    // This replica counts for the majority that has an entry, but has it only in its log if the tablet is lost.
+    guard machine.lostTablets.isEmpty || areLostEverywhere else { return 0 }
+    followFeatureLevel()
+    await turn.enter()
+    var isDurable = false
+    let reached: UInt64
+    do {
+      defer { turn.leave() }
+      reached = try await snapshot { (index, nodeState, onFixed) async throws(SQLError) in
+        (isDurable, lastLook.count) = (engine.isDurable, 0)
+        try await engine.writeSnapshot(
+          to: path, index: index, nodeState: nodeState, isCompressed: machine.featureLevel() >= FeatureLevel.compaction,
+          onFixed: onFixed)
+      }
+    }
+    // Without a checkpoint, a restart would find the tablets behind the snapshot and restore it.
+    if isDurable { index = max(index, reached) } else { await take() }
+    return reached
+  }
+
+  /// Lets the engine take a snapshot: no entry is applied until it calls `onFixed`. Returns the snapshot's index.
+  ///
+  /// Waits while a large transaction is being logged or is prepared, because the node's state must fit into memory.
+  @discardableResult
+  func snapshot(
+    _ take:
+      @LoopActor (_ index: UInt64, _ nodeState: [UInt8], _ onFixed: @escaping @LoopActor () -> Void)
+      async throws(SQLError) -> Void
+  ) async throws -> UInt64 {
+    while !isClosed {
+      let index: UInt64? = try await machine.pausing { resume in
+        guard !machine.state.hasSpilled else { return nil }
+        let index = machine.appliedIndex
+        do throws(SQLError) {
+          try await take(index, encoded(machine.state), resume)
+        } catch {
+          if engine.isFatal(error) { machine.fail("\(error)") }
+          throw error
+        }
+        return index
+      }
+      if let index { return index }
+      try await loopSleep(milliseconds: 50)
+    }
+    throw ReplicaError.stopped
+  }
+}
