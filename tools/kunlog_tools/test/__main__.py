@@ -4,7 +4,7 @@ time, the commit chooses a share of them. Nothing gets a second try.
   tools/test RaftTests check-sessions    only these
   tools/test --share 7                   share 7 instead of the commit's
   tools/test --all                       everything, on the optimized build
-  tools/test --all long                  one part of what --all adds: long, mutants, counts or assertions
+  tools/test --all long                  one part of what --all adds: long, mutants, counts, check-power or assertions
   tools/test --share 7 long mutants      one long test and a few mutants
 
 The whole output of each check is in .build/test-output afterwards.
@@ -34,7 +34,7 @@ EARLY = {
     "check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-sessions", "check-streams", "joins",
     "partitions", "paths-mysql", "reference"}
 # These are large by nature, so they need the optimized build. The usual run leaves them out.
-LARGE = {"long", "mutants", "counts"}
+LARGE = {"long", "mutants", "counts", "check-power"}
 # These wait for nothing that could time out, so they run beside the other test targets, with the processor time that those leave.
 UNTIMED = {
     "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests", "RaftTests",
@@ -49,7 +49,7 @@ ALTERNATING = [("check-lives", "check-lives-mysql", "check-audit"), ("check-sess
 # It also has time for only one of these, in one of its layouts. Splitting tables takes the time of the joins.
 GENERATED = {"joins": list(LAYOUTS), "paths-mysql": list(MYSQL_LAYOUTS)}
 # These need a quiet machine, so they run when all others have ended.
-ALONE = {"long", "counts"}
+ALONE = {"long", "counts", "check-power"}
 
 
 def mysql_shards(program: str, parts: list[str]) -> list[str]:
@@ -101,6 +101,7 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
     checks = targets(tests) | scripts(program)
     names = set(arguments.names or [*checks, *(LARGE if arguments.all else ["long", "mutants"] if arguments.long else [])])
     checks["counts"] = ["sh", "-c", 'tools/dependencies counts && exec tools/bench counts --check --kunlog "$0"', program]
+    checks["check-power"] = ["tools/check-power", "--kunlog", program, "--cuts", "1", "load", "snapshot", "catch-up", "flipped-bits"]
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
     os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
@@ -214,11 +215,11 @@ def summary(outcomes: list[Outcome]) -> str:
 
 
 def parse(words: list[str]) -> argparse.Namespace:
-    others = [*scripts(""), "lint", "long", "mutants", "counts", "assertions"]
+    others = [*scripts(""), "lint", "long", "mutants", "counts", "check-power", "assertions"]
     parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(others))
     amount = parser.add_mutually_exclusive_group()
-    amount.add_argument("--all", action="store_true", help="all long tests and mutants, counts and assertions; keeps going")
+    amount.add_argument("--all", action="store_true", help="all long tests, mutants, counts, power cuts and assertions; keeps going")
     amount.add_argument("--share", type=int, metavar="NUMBER", help=f"this share (1 to {shares.count()}) instead of the commit's")
     parser.add_argument("--long", action="store_true", help="all long tests: moves, installation, console, imports")
     kind = parser.add_mutually_exclusive_group()
