@@ -23,6 +23,8 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var maximumSnapshotMilliseconds = SnapshotAge.maximumMilliseconds
   /// Most bytes of committed changes that are kept in memory for older snapshots.
   package var maximumHistoryBytes = 256 << 20
+  /// From this size of a load on, followers may copy the leader's file: see `TabletCopies`.
+  package var copiedLoadBytes = 16 << 20
   /// Pages of forks beyond this size go to a file.
   package var forkMemoryBytes = 64 << 20
   /// Space that is kept free: enough to apply what is already logged when the disk fills up, including entries that free
@@ -86,7 +88,9 @@ package final class SQLiteEngine: StorageEngine {
   var checkpoints: Checkpoints?
   package internal(set) var wantedTablets: Set<TabletID> = []
   package var onWanted: (@LoopActor ((tablet: TabletID, problem: String)?) -> Void)?
-  /// The tablet that is being fetched.
+  package var copyFromLeader: TabletCopySource?
+  let copiedLoadBytes: Int
+  /// The tablet that is being fetched for a repair.
   var replacing: TabletID?
   /// Entries that are applied in the background.
   let lanes = ApplyLanes()
@@ -116,7 +120,7 @@ package final class SQLiteEngine: StorageEngine {
   private static let idleMilliseconds = 30_000
 
   package init(_ configuration: SQLiteEngineConfiguration) {
-    reserveBytes = configuration.reserveBytes
+    (reserveBytes, copiedLoadBytes) = (configuration.reserveBytes, configuration.copiedLoadBytes)
     directory = EngineDirectory(configuration, remover)
     maximumRowBytes = configuration.maximumRowBytes
     maximumSnapshotMilliseconds = configuration.maximumSnapshotMilliseconds

@@ -20,11 +20,13 @@ package typealias NodeStateSource = @LoopActor () async throws(SQLError) -> [UIn
 /// Takes the next bytes of a snapshot.
 package typealias SnapshotSink = @LoopActor ([UInt8]) async throws(SQLError) -> Void
 
+package typealias TabletCopySource = @LoopActor (TabletID, _ index: UInt64, SnapshotSink) async throws(SQLError) -> Void
+
 /// A tablet whose bytes come next in a snapshot.
 package struct SnapshotTablet: Sendable, Hashable {
   package var id: TabletID
   package var sizeBytes: Int
-  /// In one directory, equal stamps mean equal rows.
+  /// In one directory, equal stamps mean equal rows. It ends with a hyphen and the last entry that has changed the tablet.
   package var stamp: String
   package init(id: TabletID, sizeBytes: Int, stamp: String) {
     (self.id, self.sizeBytes, self.stamp) = (id, sizeBytes, stamp)

@@ -195,6 +195,9 @@ package protocol StorageEngine: AnyObject {
   var wantedTablets: Set<TabletID> { get }
   /// Called when that set grows, with the tablet and its problem; nil if a snapshot has named newer tablets.
   var onWanted: (@LoopActor ((tablet: TabletID, problem: String)?) -> Void)? { get set }
+  /// Passes on a snapshot with the leader's tablet, whose last change must be this entry; or throws. The engine takes that
+  /// instead of applying a load.
+  var copyFromLeader: TabletCopySource? { get set }
   /// Replaces a tablet by the one in the snapshot that `fetch` passes on. No entry may be accepted until
   /// `fetch` is called, and the snapshot must contain all earlier ones. Later entries for the tablet wait meanwhile. One
   /// call at a time; changes nothing if it throws.

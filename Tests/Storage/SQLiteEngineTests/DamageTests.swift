@@ -99,6 +99,34 @@ struct DamageTests {
     for fixture in [late, leader] { await fixture.finish() }
   }
 
+  @Test(arguments: [true, false])
+  func `A follower takes a load from the leader's file, unless that has changed since`(hasChanged: Bool) async throws {
+    let (follower, leader) = (
+      try await EngineFixture.durable { $0.copiedLoadBytes = 1 }, try await EngineFixture.durable()
+    )
+    var byAmount = EngineFixture.uniqueName
+    (byAmount.id, byAmount.parts) = (ObjectID(rawValue: 20003), [IndexDefinition.Part(column: 3)])
+    for fixture in [follower, leader] {
+      try await fixture.createAccounts(1)
+      try await fixture.apply(.createIndex(one, EngineFixture.accounts, byAmount))
+    }
+    follower.engine.copyFromLeader = { (tablet, _, take) async throws(SQLError) in
+      try await leader.engine.readSnapshot(
+        of: [tablet], index: leader.index, nodeState: [], onFixed: {}, isNeeded: { _ in true }, into: take)
+    }
+    #expect(try await follower.readAlone("SELECT count(*) FROM t1", [1]) == [[.integer(0)]])
+    let load = try await leader.writeAlone(
+      "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 600) "
+        + "INSERT INTO t1 SELECT i, i || printf('%.300c', 'x'), i FROM n", 1)
+    let expected = try await leader.checksum(1)
+    if hasChanged { try await leader.writeAlone("DELETE FROM t1 WHERE id = 1", 1) }
+    try await follower.engine.apply([.changes(load, index: 3)])
+    #expect(FileSystem.exists("\(follower.directory)/tablets/t1-1.sqlite") == !hasChanged)
+    #expect(try await follower.checksum(1) == expected)
+    #expect(try await follower.readAlone("SELECT count(*) FROM t1", [1]) == [[.integer(600)]])
+    for fixture in [follower, leader] { await fixture.finish() }
+  }
+
   @Test func `One damaged copy of the manifest does no harm, and with two the engine deletes nothing`() async throws {
     let fixture = try await replica()
     try await change("MANIFEST", of: fixture) { $0[40] ^= 1 }

@@ -39,7 +39,10 @@ extension SQLiteEngine {
   private func apply(_ line: [EngineEntry], beside: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
     if !line.isEmpty { try await applyWithSpace(line, acceptance) }
     for entry in beside {
-      lanes.add(entry) { [self] (entry) throws(SQLError) in try await applyWithSpace([entry], acceptance) }
+      lanes.add(entry) { [self] (entry) throws(SQLError) in
+        await TabletCopies(engine: self).copyIfLoad(entry, acceptance)
+        try await applyWithSpace([entry], acceptance)
+      }
     }
   }
 

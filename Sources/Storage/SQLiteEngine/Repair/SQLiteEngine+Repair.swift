@@ -25,45 +25,7 @@ extension SQLiteEngine {
   package func replace(
     _ tablet: TabletID, fetch: @LoopActor (SnapshotSink) async throws(SQLError) -> Void
   ) async throws(SQLError) {
-    acceptance += 1
-    let (acceptance, directory) = (acceptance, directory)
-    try await lanes.hold(tablet) { () async throws(SQLError) in
-      replacing = tablet
-      defer { replacing = nil }
-      let summary = try await receive(tablet, fetch)
-      await fixForSnapshots([tablet], acceptance)
-      await abandonShadow(of: tablet)
-      try await replaceFile(of: tablet, by: directory.restoringPath(tablet))
-      if !isDurable { await workers.run { directory.register.add(tablet) } }
-      tablets[tablet] = summary
-      wantedTablets.remove(tablet)
-      history.replace(tablet, at: summary.appliedIndex)
-      if summary.notesChanges { notingChanges.insert(tablet) } else { notingChanges.remove(tablet) }
-      contains(tablet, through: summary.appliedIndex)
-      highestIndex = max(highestIndex, summary.appliedIndex)
-    }
-  }
-
-  /// Leaves the tablet's file in the directory `restoring`.
-  private func receive(_ tablet: TabletID, _ fetch: @LoopActor (SnapshotSink) async throws(SQLError) -> Void)
-    async throws(SQLError) -> TabletSummary
-  {
-    let path = directory.restoringPath(tablet)
-    let unpacker = try await onWorker { [directory] () throws(FileError) in try SnapshotUnpacker(into: directory) }
-    do throws(SQLError) {
-      try await fetch { (bytes) async throws(SQLError) in
-        try await workers.run { Result { () throws(SnapshotFile.Failure) in try unpacker.add(bytes) } }
-          .mapError(\.sqlError).get()
-      }
-      let finding = await workers.run { (try? unpacker.finish()).map { _ in TabletFile.admit(path, tablet) } }
-      guard case .tablet(let summary)? = finding else {
-        throw SQLError(.dataCorrupted, "the other replica has not sent a readable file of tablet \(tablet)")
-      }
-      return summary
-    } catch {
-      try? await remove([path])
-      throw error
-    }
+    try await TabletCopies(engine: self).replace(tablet, fetch)
   }
 
   // MARK: Damage

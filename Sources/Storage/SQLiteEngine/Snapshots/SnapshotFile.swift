@@ -63,7 +63,10 @@ enum SnapshotFile {
   static func unpack(_ path: String, into directory: EngineDirectory) -> Result<EngineState, SQLError> {
     do throws(Failure) {
       let unpacker: SnapshotUnpacker
-      do throws(FileError) { unpacker = try SnapshotUnpacker(into: directory) } catch { throw .file(error) }
+      do throws(FileError) {
+        try FileSystem.remove(directory.restoring)
+        unpacker = try SnapshotUnpacker(into: directory)
+      } catch { throw .file(error) }
       var source = SnapshotBytes.Reader(path: path)
       while unpacker.neededBytes > 0 { try unpacker.add(source.read(unpacker.neededBytes)) }
       return .success(try unpacker.finish())

@@ -29,7 +29,6 @@ final class SnapshotUnpacker: @unchecked Sendable {
 
   init(into directory: EngineDirectory) throws(FileError) {
     self.directory = directory
-    try FileSystem.remove(directory.restoring)
     try FileSystem.createDirectory(directory.restoring)
   }
 

@@ -160,7 +160,7 @@ final class ShardHistory {
   func replace(_ tablet: TabletID, at index: UInt64) {
     sequence += 1
     let history = history(of: tablet, index: index)
-    history.addUnknown(at: Moment(timestamp: .zero, sequence: sequence, entry: 0, microseconds: 0))
+    history.addUnknown(at: Moment(timestamp: .zero, sequence: sequence, entry: index, microseconds: 0))
     history.changeSchema(at: index, .rewritesRows)
   }
 

@@ -34,6 +34,12 @@ final class TabletRepair {
   }
 
   func start() {
+    engine.copyFromLeader = { [self] (tablet, index, take) async throws(SQLError) in
+      do { try await copyFromLeader(tablet, at: index, into: take) } catch {
+        logger.debug("entry \(index) is applied row by row: \(error)")
+        throw SQLError(.connectionFailure, "\(error)")
+      }
+    }
     engine.onWanted = { [weak self] damage in
       if let (tablet, problem) = damage {
         self?.counts.damages += 1
@@ -47,6 +53,7 @@ final class TabletRepair {
 
   func stop() {
     isStopped = true
+    engine.copyFromLeader = nil
     rest()
   }
 
@@ -173,6 +180,39 @@ final class TabletRepair {
     return isComplete
   }
 
+  private func request(_ tablet: TabletID, minimumIndex: UInt64) -> TabletMethods.Request {
+    let configuration = service.configuration
+    return .with {
+      ($0.clusterID, $0.shardID) = (Data(configuration.clusterID.rawValue), configuration.shardID.rawValue)
+      ($0.tabletID, $0.minimumIndex) = (tablet.rawValue, minimumIndex)
+    }
+  }
+
+  private func copyFromLeader(_ tablet: TabletID, at index: UInt64, into take: SnapshotSink) async throws {
+    guard let leader = replica.leaderID, leader != service.configuration.nodeID.rawValue else {
+      throw RPCError(.unavailable, "no other replica leads")
+    }
+    let channel = try newChannel(to: NodeID(rawValue: leader))
+    let reader = channel.serverStream(TabletMethods.read, request(tablet, minimumIndex: index))
+    // The next leader cannot serve until it has this entry.
+    let watch = LoopTimer(afterMilliseconds: 50, repeatMilliseconds: 50) { [self] in
+      if isStopped || replica.leaderID != leader { reader.cancel() }
+    }
+    defer {
+      watch.cancel()
+      reader.cancel()
+      channel.close()
+    }
+    guard try await reader.next()?.tablet.stamp.hasSuffix("-\(index)") == true else {
+      throw RPCError(.failedPrecondition, "the leader's tablet has changed since")
+    }
+    while let part = try await reader.next() {
+      try await take(Array(part.content))
+      counts.bytes += UInt64(part.content.count)
+    }
+    counts.tablets += 1
+  }
+
   /// Replaces a tablet by that of another replica.
   func fetch(_ tablet: TabletID, from source: NodeID) async throws {
     let channel = try newChannel(to: source)
@@ -183,14 +223,11 @@ final class TabletRepair {
   private func fetch(_ tablet: TabletID, over channel: RPCChannel, from source: NodeID) async throws {
     await fetching.enter()
     defer { fetching.leave() }
-    let (machine, configuration, before) = (service.machine, service.configuration, counts.bytes)
+    let (machine, before) = (service.machine, counts.bytes)
     try await machine.pausing { resume in
       // A replica that is elected from now on serves only after the tablet is replaced.
       guard replica.status.role != .leader else { throw RPCError(.failedPrecondition, "it leads the shard") }
-      let request = TabletMethods.Request.with {
-        ($0.clusterID, $0.shardID) = (Data(configuration.clusterID.rawValue), configuration.shardID.rawValue)
-        ($0.tabletID, $0.minimumIndex) = (tablet.rawValue, machine.appliedIndex)
-      }
+      let request = request(tablet, minimumIndex: machine.appliedIndex)
       try await engine.replace(tablet) { (take) async throws(SQLError) in
         resume()
         let reader = channel.serverStream(TabletMethods.read, request)

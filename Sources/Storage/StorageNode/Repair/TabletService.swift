@@ -148,17 +148,22 @@ final class TabletService {
       throw RPCError(.failedPrecondition, "it has to fetch this tablet too")
     }
     let pace = BytePace(bytesPerSecond: Self.bytesPerSecond)
+    @LoopActor func send(_ part: Kunlog_Storage_V1_SnapshotBytes) async throws(SQLError) {
+      do {
+        try await writer.send(part)
+        try await pace.wait(after: part.content.count)
+      } catch {
+        throw SQLError(.connectionFailure, "the other replica takes no more data: \(error)")
+      }
+    }
     try await machine.pausing { resume in
       let index = machine.appliedIndex
-      try await service.engine.readSnapshot(
-        of: [tablet], index: index, nodeState: [], onFixed: resume, isNeeded: { _ in true }
-      ) { (bytes) async throws(SQLError) in
-        do {
-          try await writer.send(.with { ($0.index, $0.content) = (index, Data(bytes)) })
-          try await pace.wait(after: bytes.count)
-        } catch {
-          throw SQLError(.connectionFailure, "the other replica takes no more data: \(error)")
-        }
+      try await service.engine.readSnapshot(of: [tablet], index: index, nodeState: [], onFixed: resume) {
+        (found) async throws(SQLError) in
+        try await send(.with { ($0.index, $0.tablet.id, $0.tablet.stamp) = (index, tablet.rawValue, found.stamp) })
+        return true
+      } into: { (bytes) async throws(SQLError) in
+        try await send(.with { ($0.index, $0.content) = (index, Data(bytes)) })
       }
     }
   }
