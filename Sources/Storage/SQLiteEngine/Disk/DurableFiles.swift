@@ -20,6 +20,9 @@ final class DurableFiles: Sendable {
     let syncedPages: Int
   }
 
+  /// So many pages go to the disk at a time. One sync of them all would hold up statements, and the syncs of the shard's log.
+  private static let pagesPerStep = 128
+
   let journal: PageJournal
   private let directory: String
   private let syncer: SQLiteEngineConfiguration.Sync
@@ -153,13 +156,15 @@ final class DurableFiles: Sendable {
     let page = UnsafeMutableRawPointer.allocate(byteCount: size, alignment: 8)
     defer { page.deallocate() }
     try with(path) { (descriptor) throws(FileError) in
+      var first = 0
       for (count, (number, slot)) in zip(1..., slots.sorted { $0.key < $1.key }) {
         guard slot.read(into: page) == SQLITE_OK else { throw FileError("read", slot.file.path, number: EBADMSG) }
-        guard case let done = pwrite(descriptor, page, size, Int(number - 1) * size), done != size else {
-          if count % (WriteBack.stepBytes / size) == 0 { try sync(descriptor, path) }
-          continue
+        if case let done = pwrite(descriptor, page, size, Int(number - 1) * size), done != size {
+          throw FileError("write", path, number: done < 0 ? errno : ENOSPC)
         }
-        throw FileError("write", path, number: done < 0 ? errno : ENOSPC)
+        guard count % Self.pagesPerStep == 0 else { continue }
+        try writeBack(first..<Int(number), descriptor, path)
+        first = Int(number)
       }
       try sync(descriptor, path)
     }
@@ -189,11 +194,19 @@ final class DurableFiles: Sendable {
 
   /// - Parameter pages: where much may have been written, counted from 0.
   private func sync(_ descriptor: Int32, _ path: String, written pages: Range<Int> = 0..<0) throws(FileError) {
-    do throws(FileError) {
-      let bytes = pages.lowerBound * PageStore.pageBytes..<pages.upperBound * PageStore.pageBytes
-      if bytes.count > WriteBack.stepBytes { try WriteBack.write(bytes, of: descriptor, path) }
-      try syncer(descriptor, path)
-    } catch {
+    for first in stride(from: pages.lowerBound, to: pages.upperBound - Self.pagesPerStep, by: Self.pagesPerStep) {
+      try writeBack(first..<first + Self.pagesPerStep, descriptor, path)
+    }
+    try noting { () throws(FileError) in try syncer(descriptor, path) }
+  }
+
+  private func writeBack(_ pages: Range<Int>, _ descriptor: Int32, _ path: String) throws(FileError) {
+    let bytes = pages.lowerBound * PageStore.pageBytes..<pages.upperBound * PageStore.pageBytes
+    try noting { () throws(FileError) in try WriteBack.write(bytes, of: descriptor, path) }
+  }
+
+  private func noting(_ sync: () throws(FileError) -> Void) throws(FileError) {
+    do throws(FileError) { try sync() } catch {
       fail(error)
       throw error
     }

@@ -9,7 +9,6 @@ package enum WriteBack {
   private static let syncFileRange = dlsym(nil, "sync_file_range").map { unsafeBitCast($0, to: SyncFileRange.self) }
   private static let waitBefore: UInt32 = 1
   private static let writeAndWait: UInt32 = 7
-  static let stepBytes = 8 << 20
 
   /// Throws if the kernel could not write changes of a tablet's file, or of its write-ahead log, and has dropped them.
   /// The kernel reports this once. Waits for writes in progress and starts none. Does nothing if the file cannot be opened.
@@ -19,11 +18,9 @@ package enum WriteBack {
     try call(file.descriptor, path, 0..<0, waitBefore)
   }
 
-  /// Writes a part of a file in steps. One sync of much data would hold up those of the shard's log.
+  /// Returns once the changes in a part of a file were written. They are not durable yet.
   static func write(_ range: Range<Int>, of descriptor: Int32, _ path: String) throws(FileError) {
-    for start in stride(from: range.lowerBound, to: range.upperBound, by: stepBytes) {
-      try call(descriptor, path, start..<min(start + stepBytes, range.upperBound), writeAndWait)
-    }
+    try call(descriptor, path, range, writeAndWait)
   }
 
   /// Makes a file or a directory durable.
