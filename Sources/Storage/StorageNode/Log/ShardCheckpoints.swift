@@ -21,7 +21,8 @@ final class ShardCheckpoints {
   var index: UInt64
   /// Whether no replica has the tablets that this one has lost.
   var areLostEverywhere = false
-  private var lastLook = (index: UInt64(0), count: 0)
+  /// The first look takes a checkpoint, so that one crash after another does not repeat the same entries.
+  private var lastLook = (index: UInt64(0), count: ShardCheckpoints.looksPerSync)
   private var isTaking = false
   /// Held during a checkpoint, and during a snapshot that is one.
   private let turn = SerialGate()
@@ -42,8 +43,20 @@ final class ShardCheckpoints {
     await take()
   }
 
-  func followFeatureLevel() {
-    if !engine.isDurable, machine.featureLevel() >= FeatureLevel.durableTablets { engine.makeDurable() }
+  /// Makes the tablets durable from feature level 30 on, which takes a checkpoint. Returns whether it has just done so.
+  @discardableResult
+  private func followFeatureLevel() -> Bool {
+    guard !engine.isDurable, machine.featureLevel() >= FeatureLevel.durableTablets else { return false }
+    engine.makeDurable()
+    lastLook.count = Self.looksPerSync
+    return engine.isDurable
+  }
+
+  /// Call it outside of the machine's gate. A new replica waits for its first checkpoint, so it never has unsynced tablets
+  /// that a start would trust.
+  func prepareForEntries() async {
+    guard followFeatureLevel() else { return }
+    if engine.tablets.isEmpty { await take() } else { takeSoon() }
   }
 
   func noteApplied() {

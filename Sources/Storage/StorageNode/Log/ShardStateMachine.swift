@@ -158,11 +158,11 @@ package final class ShardStateMachine: StateMachine {
   package func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
     // A demotion may wait for the transactions of an unfinished batch.
     if unfinished == nil {
+      await checkpoints.prepareForEntries()
       await demotion?.value
       await gate.enter()
     }
     defer { gate.leave() }
-    checkpoints.followFeatureLevel()
     var batch = unfinished.take() ?? Batch()
     let fences = state.fences
     for entry in entries[batch.outputs.count...] {
