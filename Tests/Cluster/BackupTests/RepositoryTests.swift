@@ -39,6 +39,24 @@ import Testing
     #expect(try repository.backups().map(\.first) == [2000])
   }
 
+  @Test func aKnownTabletKeepsItsPlaceAmongThoseThatAreRead() throws {
+    let repository = Repository(SlowStore(), jobs: 4)
+    func snapshot(known: [BackupStep.Piece]) throws -> BackupStep.Log {
+      let copy = LogCopy(repository)
+      try copy.add(snapshot: Data([0]), at: 1)
+      for (id, stamp) in zip(UInt8(1)..., ["", "a", "b", "", ""]) {
+        let isKnown = id == 2 && !known.isEmpty
+        try copy.begin(.with { ($0.id, $0.stamp, $0.isKnown) = (UInt64(id), stamp, isKnown) }, known: known)
+        if !isKnown { try copy.add(snapshot: Data([id]), at: 1) }
+      }
+      return try copy.finish()
+    }
+    let first = try snapshot(known: [])
+    #expect(try first.snapshot.map(repository.get) == [[0, 1], [2], [3], [4, 5]])
+    #expect(first.tablets.map { [$0.firstPiece, $0.pieceCount] } == [[1, 1], [2, 1]])
+    #expect(try snapshot(known: [first.snapshot[1]]) == first)
+  }
+
   @Test func piecesKeepTheirOrderAndAMissingOneIsNamedInItsTurn() throws {
     let store = SlowStore()
     let repository = Repository(store, jobs: 4)

@@ -101,7 +101,8 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
     checks = targets(tests) | scripts(program)
     names = set(arguments.names or [*checks, *(LARGE if arguments.all else ["long", "mutants"] if arguments.long else [])])
     checks["counts"] = ["sh", "-c", 'tools/dependencies counts && exec tools/bench counts --check --kunlog "$0"', program]
-    checks["check-power"] = ["tools/check-power", "--kunlog", program, "--cuts", "1", "load", "snapshot", "catch-up", "flipped-bits"]
+    scenarios = ["load", "snapshot", "catch-up", "flipped-bits"]
+    checks["check-power"] = ["tools/check-power", "--kunlog", program, "--cuts", "1", *scenarios]
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
     os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
@@ -219,7 +220,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(others))
     amount = parser.add_mutually_exclusive_group()
-    amount.add_argument("--all", action="store_true", help="all long tests, mutants, counts, power cuts and assertions; keeps going")
+    amount.add_argument("--all", action="store_true", help="long tests, mutants, counts, power cuts and assertions; keeps going")
     amount.add_argument("--share", type=int, metavar="NUMBER", help=f"this share (1 to {shares.count()}) instead of the commit's")
     parser.add_argument("--long", action="store_true", help="all long tests: moves, installation, console, imports")
     kind = parser.add_mutually_exclusive_group()
