@@ -13,6 +13,8 @@ final class ShardCheckpoints {
   private static let looksPerSync = 6
   /// Most entries between two checkpoints that do not sync.
   private static let entriesWithoutSync: UInt64 = 4096
+  /// How long a new replica waits for the metadata, once.
+  private static let levelNanoseconds: UInt64 = 5_000_000_000
 
   private unowned let machine: ShardStateMachine
   private let logger: Logger
@@ -24,6 +26,7 @@ final class ShardCheckpoints {
   /// The first look takes a checkpoint, so that one crash after another does not repeat the same entries.
   private var lastLook = (index: UInt64(0), count: ShardCheckpoints.looksPerSync)
   private var isTaking = false
+  private var hasAwaitedLevel = false
   /// Held during a checkpoint, and during a snapshot that is one.
   private let turn = SerialGate()
   private var isClosed = false
@@ -58,6 +61,17 @@ final class ShardCheckpoints {
     guard followFeatureLevel() else { return }
     if engine.tablets.isEmpty { await take() } else { takeSoon() }
   }
+
+  /// A new replica may get its first tablet before the metadata that names the feature level. The file would have no checksums.
+  func awaitFeatureLevel() async {
+    if engine.tablets.isEmpty, isMetadataBehind, !exchange(&hasAwaitedLevel, with: true) {
+      let deadline = Loop.now + Self.levelNanoseconds
+      while isMetadataBehind, Loop.now < deadline { try? await loopSleep(milliseconds: 5) }
+    }
+    if followFeatureLevel() { takeSoon() }
+  }
+
+  private var isMetadataBehind: Bool { machine.knownMetadataIndex() < machine.state.metadataIndex }
 
   func noteApplied() {
     if machine.appliedIndex - index >= Self.entriesWithoutSync, !engine.isDurable { takeSoon() }

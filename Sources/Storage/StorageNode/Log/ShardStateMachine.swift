@@ -217,6 +217,7 @@ package final class ShardStateMachine: StateMachine {
   }
 
   private func accept(_ batch: [EngineEntry]) async throws {
+    if !engine.isDurable { await checkpoints.awaitFeatureLevel() }
     do {
       for index in try await engine.accept(batch) { follow(index) }
     } catch {
