@@ -566,7 +566,7 @@ let package = Package(
           [
             "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLValues", "PreparedStatements", "RowStreams",
             "SQLPlanner", "SQLTree", "SQLTypes",
-            "SessionCore", "SessionModel", "Settings", "ShardClient", "StorageModel", "StorageWire",
+            "SessionCore", "SessionModel", "Settings", "ShardClient", "StorageModel", "StorageWire", "TabletSQL",
           ], unoptimized),
 
         target("Cancellation", ["EventLoop", "Metadata", "SQLCatalog", "SQLTypes"]),
@@ -612,7 +612,8 @@ let package = Package(
           "SystemViews",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataAudit", "MetadataWire", "OperationsWire",
-            "PreparedStatements", "ProtocolOperations", "Plans", "SQLRoutines", "SQLTypes", "SQLite", "SessionCore",
+            "PreparedStatements", "ProtocolOperations", "Plans", "SQLParser", "SQLRoutines", "SQLTypes", "SQLite",
+            "SessionCore",
             "Settings", "ShardClient", "StorageModel", "TableLocking",
           ], unspecialized),
         target(

@@ -29,6 +29,8 @@ package struct ShardVerifier {
     package var findings: [Finding] = []
     /// Replicas that gave no checksums, with the reasons.
     package var unverified: [NodeID: String] = [:]
+    /// Tablets whose pages have no checksums on some replica.
+    package var unchecked: Set<TabletID> = []
 
     /// Whether all replicas are known to hold the same.
     package var isSound: Bool { unverified.isEmpty && findings.allSatisfy(\.isRepaired) }
@@ -38,7 +40,7 @@ package struct ShardVerifier {
 
   /// The topic of its notes in the metadata log.
   package static let topic = "verification"
-  /// Tablets per mark. A tablet's write-ahead log grows from the mark until the tablet has been read.
+  /// Tablets per mark. Pages that are overwritten after the mark are kept until their tablet has been read.
   private static let batchSize = 32
   private static let callMilliseconds = 10_000
   private static let rebuildMilliseconds = 6 * 3_600_000
@@ -130,6 +132,7 @@ package struct ShardVerifier {
       do throws(RPCError) {
         while let response = try await reader.next() {
           checksums[TabletID(rawValue: response.tabletID), default: [:]][node] = response.checksum
+          if response.lacksPageChecksums { report.unchecked.insert(TabletID(rawValue: response.tabletID)) }
         }
       } catch {
         report.unverified[node] = Self.reason(error)

@@ -6,13 +6,14 @@ import RPC
 @LoopActor
 package final class NodeChannels {
   private let tls: TLSConfiguration?
+  private let options: RPCOptions
   private var channels: [NodeID: RPCChannel] = [:]
 
-  package init(tls: TLSConfiguration?) { self.tls = tls }
+  package init(tls: TLSConfiguration?, options: RPCOptions = RPCOptions()) { (self.tls, self.options) = (tls, options) }
 
   package subscript(node: NodeDefinition) -> RPCChannel {
     if let known = channels[node.id], known.host == node.host, known.port == node.port { return known }
-    var options = RPCOptions()
+    var options = options
     options.maximumBackoffMilliseconds = 300
     if node.loop > 0 { options.addressee = UInt8(clamping: node.loop) }
     let channel = RPCChannel(host: node.host, port: node.port, tls: tls, options: options)

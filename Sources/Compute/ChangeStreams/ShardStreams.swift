@@ -19,7 +19,9 @@ final class ShardStreams {
   /// The node that has answered last.
   var leaders: [ShardID: NodeID] = [:]
 
-  init(client: MetadataClient, tls: TLSConfiguration?) { (self.client, channels) = (client, NodeChannels(tls: tls)) }
+  init(client: MetadataClient, tls: TLSConfiguration?) {
+    (self.client, channels) = (client, NodeChannels(tls: tls, options: .forRows))
+  }
 
   func request(to shard: ShardID) -> Kunlog_Storage_V1_StreamRequest {
     .with { ($0.clusterID, $0.shardID) = (Data(client.image.clusterID?.rawValue ?? []), shard.rawValue) }

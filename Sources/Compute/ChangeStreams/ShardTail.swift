@@ -34,6 +34,8 @@ final class ShardTail {
   /// No replica has the log any more.
   private(set) var isLost = false
   private var isClosing = false
+  /// Since the last changes came. Each doubles the patience, because the next message may have a large row.
+  private var silences = 0
   private var lastPiece: UInt64 = 0
   private var task: Task<Void, Never>?
   private var reader: RPCReader<Kunlog_Storage_V1_StreamResponse>?
@@ -112,10 +114,14 @@ final class ShardTail {
     defer { reader.cancel() }
     var repeated = unclosed.count
     while !Task.isCancelled {
-      let watchdog = LoopTimer(afterMilliseconds: Self.silenceMilliseconds) { reader.cancel() }
+      let watchdog = LoopTimer(afterMilliseconds: Self.silenceMilliseconds << min(silences, 4)) { [self] in
+        silences += 1
+        reader.cancel()
+      }
       defer { watchdog.cancel() }
       guard let response = try await reader.next() else { return }
       watchdog.cancel()
+      if !response.pieces.isEmpty { silences = 0 }
       if !allowsFollower { shards.leaders[shard] = node.id }
       take(response, skipping: min(repeated, response.pieces.count))
       repeated -= min(repeated, response.pieces.count)

@@ -18,6 +18,8 @@ package final class ClusterSnapshot {
   /// The terms of their leaders, as far as they are known.
   package let terms: [ShardID: UInt64]
   private let takenAt = Loop.now
+  /// Set for a transaction that only reads, such as a dump.
+  package var isLikelyLong = false
   /// Keeps the snapshot alive from which this one was made.
   private var original: ClusterSnapshot?
   /// The metadata as this node knew them, which may be some records before the timestamp.
@@ -51,6 +53,9 @@ package final class ClusterSnapshot {
 
   /// Whether it is the other one, or made from it.
   func stems(from other: ClusterSnapshot) -> Bool { self === other || original === other }
+
+  /// Whether shards should keep versions of tablets for it, which costs their writers a copy of each page.
+  fileprivate var isLong: Bool { Loop.now - takenAt > (isLikelyLong ? 20 : 500) * 1_000_000 }
 
   package var isTooOld: Bool { Loop.now - takenAt > UInt64(SnapshotAge.maximumMilliseconds) * 1_000_000 }
 
@@ -164,6 +169,9 @@ package final class ClusterSnapshots {
   private static let patienceMilliseconds = 1000
   /// Shards keep their history for 3 s after a question.
   private static let renewalMilliseconds = 1000
+  /// How often it looks for snapshots that have become long.
+  private static let lookMilliseconds = 25
+  private static let mostLongSnapshots = 32
 
   /// Queries share only questions about the same tablets, so that none waits for a prepared transaction on other tables.
   private struct Topic: Hashable {
@@ -178,6 +186,7 @@ package final class ClusterSnapshots {
   private let counter: HoldingCounter
   private var lasting: [Weak] = []
   private var renewal: LoopTimer?
+  private var lastRenewal: (time: UInt64, long: [Timestamp]) = (0, [])
   /// Shards that have let a question wait too long. Nobody waits for them until they answer.
   private var silent: Set<ShardID> = []
   private let rounds = SharedRounds<ClusterSnapshot>()
@@ -382,21 +391,29 @@ package final class ClusterSnapshots {
   private func keep(_ snapshot: ClusterSnapshot) {
     lasting.append(Weak(snapshot: snapshot))
     guard renewal == nil else { return }
-    renewal = LoopTimer(afterMilliseconds: Self.renewalMilliseconds, repeatMilliseconds: Self.renewalMilliseconds) {
+    lastRenewal = (Loop.now, [])
+    renewal = LoopTimer(afterMilliseconds: Self.lookMilliseconds, repeatMilliseconds: Self.lookMilliseconds) {
       [weak self] in self?.renew()
     }
   }
 
-  /// Tells the shards which is the oldest snapshot.
+  /// Tells the shards which is the oldest snapshot, and at once which have become long.
   private func renew() {
-    tabletRounds = tabletRounds.filter { !$0.value.isIdle }
     lasting.removeAll { $0.snapshot?.isTooOld != false }
+    let long = Set(lasting.compactMap(\.snapshot).filter(\.isLong).map(\.timestamp)).sorted()
+      .prefix(Self.mostLongSnapshots)
+    let isDue = Loop.now - lastRenewal.time >= UInt64(Self.renewalMilliseconds) * 1_000_000
+    guard isDue || !long.allSatisfy(lastRenewal.long.contains) else { return }
+    lastRenewal = (Loop.now, Array(long))
+    tabletRounds = tabletRounds.filter { !$0.value.isIdle }
     guard let oldest = lasting.compactMap({ $0.snapshot?.timestamp }).min() else {
       renewal?.cancel()
       renewal = nil
       return
     }
-    for shard in all where !silent.contains(shard) { ask(ClockQuestion(oldestSnapshot: oldest), shard) { _ in } }
+    var question = ClockQuestion(oldestSnapshot: oldest)
+    question.longSnapshots = lastRenewal.long
+    for shard in all where !silent.contains(shard) { ask(question, shard) { _ in } }
   }
 
   private func awaitReturn(of shard: ShardID) {

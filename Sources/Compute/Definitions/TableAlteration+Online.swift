@@ -103,7 +103,9 @@ enum LargeTables {
     if newKey.isEmpty, !oldKey.isEmpty { return false }
     let known = Set(old.conversions.map(\.recordIndex))
     func isBuilt(_ index: IndexDefinition) -> Bool {
-      guard let former = before.indexes[index.id] else { return index.options.isOrdered }
+      guard let former = before.indexes[index.id] else {
+        return index.options.isOrdered || before.featureLevel >= FeatureLevel.durableTablets
+      }
       return ![[], former.languages(in: old)].contains(index.languages(in: new))
     }
     return oldKey != newKey || new.conversions.contains { !known.contains($0.recordIndex) }
@@ -153,7 +155,13 @@ extension DefinitionCommands {
     }
     let run = SchemaChangeRun(session, table.id, text: text, scope)
     defer { run.end() }
-    try await run.prepare(copies ?? [], undo: undo)
+    do {
+      try await run.prepare(copies ?? [], undo: undo)
+    } catch  where error.sqlState == .uniqueViolation {
+      // The duplicate has come since the first look, and a shard does not name it.
+      try await checkRows(for: draft, in: table, scope)
+      throw error
+    }
     do {
       run.learn(try await session.append(run.recording([command])))
       // Rows may have come since the first look.
@@ -165,5 +173,11 @@ extension DefinitionCommands {
       throw SQLError(
         .uniqueViolation, "could not create unique index \"\(relation)\"", detail: error.detail, table: table.name)
     }
+    // The index waits for the locks of earlier statements in a pipeline.
+    guard session.transaction?.shards.written.isEmpty != false, after.featureLevel >= FeatureLevel.durableTablets else {
+      return
+    }
+    // The index is recorded. A shard that cannot be reached builds it later, and reads its rows without it until then.
+    try? await session.host.maintenance.maintain(after.leaves(of: table.id).map(\.id), .awaitIndexes, in: session)
   }
 }

@@ -5,6 +5,7 @@ import OperationsWire
 import SQLTypes
 import SessionCore
 import SessionModel
+import ShardClient
 
 /// The background work of a loop, and the commands that ask for it.
 @LoopActor
@@ -33,8 +34,9 @@ package final class NodeMaintenance: Maintainer {
     try await AnalyzeCommand(session: session, keeper: statistics).analyze(tables)
   }
 
-  package func vacuum(_ tables: [ObjectID], isFull: Bool, in session: ComputeSession) async throws(SQLError) {
-    try await VacuumCommand(session: session).vacuum(tables, isFull: isFull)
+  package func maintain(_ tables: [ObjectID], _ upkeep: TabletUpkeep, in session: ComputeSession) async throws(SQLError)
+  {
+    try await VacuumCommand(session: session).run(tables, upkeep)
   }
 
   package func count(_ outcome: StatementOutcome, in table: ObjectID) { statistics.count(outcome, in: table) }

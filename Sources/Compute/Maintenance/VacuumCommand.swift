@@ -3,16 +3,15 @@ import Execution
 import Metadata
 import SQLTypes
 import SessionModel
+import ShardClient
 
-/// VACUUM: has shards copy tablets into smaller files. It locks no table.
+/// VACUUM: has shards copy tablets into smaller files. It locks no table. CREATE INDEX uses its wait for their indexes.
 @LoopActor
 struct VacuumCommand {
   let session: ComputeSession
 
   /// The caller has checked the role's rights.
-  ///
-  /// - Parameter isFull: also tables that would gain little.
-  func vacuum(_ tables: [ObjectID], isFull: Bool) async throws(SQLError) {
+  func run(_ tables: [ObjectID], _ upkeep: TabletUpkeep) async throws(SQLError) {
     let image = session.image
     guard image.featureLevel >= FeatureLevel.compaction else { return }
     var tablets: [ShardID: [TabletID]] = [:]
@@ -21,18 +20,20 @@ struct VacuumCommand {
       for shard in tablet.holders { tablets[shard, default: []].append(tablet.id) }
     }
     for (shard, ids) in tablets.sorted(by: { $0.key < $1.key }) {
-      for (tablet, reason) in try await ask(shard, ids, isFull: isFull).sorted(by: { $0.key < $1.key }) {
+      for (tablet, reason) in try await ask(shard, ids, upkeep).sorted(by: { $0.key < $1.key }) {
         let name = image.tablets[tablet].flatMap { image.tables[$0.tableID] }?.name ?? "\(tablet)"
         session.report(.warning(.warning, "skipping \"\(name)\" --- \(reason)"))
       }
     }
   }
 
-  private func ask(_ shard: ShardID, _ tablets: [TabletID], isFull: Bool) async throws(SQLError) -> [TabletID: String] {
+  private func ask(_ shard: ShardID, _ tablets: [TabletID], _ upkeep: TabletUpkeep)
+    async throws(SQLError) -> [TabletID: String]
+  {
     let (shards, index) = (session.services.shards, session.image.index)
     return try await session.state.inScope { (scope) throws(SQLError) in
       let asking = Task { @LoopActor in
-        try await shards.vacuum(tablets, isFull: isFull, on: shard, metadataIndex: index)
+        try await shards.maintain(tablets, upkeep, on: shard, metadataIndex: index)
       }
       let handler = scope.cancellation.onStop { asking.cancel() }
       defer { scope.cancellation.forget(handler) }

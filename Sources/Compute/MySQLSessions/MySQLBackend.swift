@@ -270,7 +270,7 @@ package final class MySQLBackend {
         try await asStatement(usesTables: false) { () throws(SQLError) in
           if verb == "optimize" {
             let leaves = tables.flatMap { session.image.leaves(of: $0) }.map(\.id)
-            try await session.host.maintenance.vacuum(leaves, isFull: true, in: session)
+            try await session.host.maintenance.maintain(leaves, .vacuumFull, in: session)
           }
           try await session.host.maintenance.analyze(tables, in: session)
         }

@@ -19,7 +19,7 @@ package struct PacketCompression: Sendable {
 /// is several packets. With compression, packets are the contents of frames that have numbers of their own.
 package struct PacketStream {
   /// `max_allowed_packet`.
-  package static let maximumMessageBytes = 64 << 20
+  package static let maximumMessageBytes = 257 << 20
   private static let fullPacket = 0xff_ffff
 
   /// Small until the client has logged in.

@@ -227,8 +227,16 @@ extension PostgresSession {
           return machine.rowsEnded(cursor.source.outcome(rowCount: sent), status: status)
         }
         for row in 0..<batch.rowCount {
-          try cursor.encoder.append(batch[row], to: &output)
-          if isOutputFull, await !flushAndDrain() {
+          let isLarge = LargeRows.isLarge(batch[row])
+          if isLarge {
+            var encoder = cursor.encoder
+            try await sendLargeRow(by: &encoder) { [row = batch[row]] (encoder, output) throws(SQLError) in
+              try encoder.append(row, to: &output)
+            }
+          } else {
+            try cursor.encoder.append(batch[row], to: &output)
+          }
+          if isLarge || isOutputFull, await !flushAndDrain() {
             cursor.close()
             return nil
           }

@@ -11,12 +11,14 @@ import SessionModel
 final class CopyInProgress {
   let sink: any CopySink
   var decoder: CopyDecoder
+  private let idleDecoder: CopyDecoder
 
   init(_ sink: any CopySink, context: ConversionContext, clientEncoding: ClientEncoding) {
     self.sink = sink
     decoder = CopyDecoder(
       options: sink.options, columns: sink.columns, tableName: sink.tableName, context: context,
       clientEncoding: clientEncoding)
+    idleDecoder = decoder
   }
 
   /// Decodes and passes on all complete rows.
@@ -24,7 +26,7 @@ final class CopyInProgress {
     var batch: [[StoredValue]] = []
     while true {
       let mayHaveMore: Bool
-      do { mayHaveMore = try decoder.decode(into: &batch, maximumRows: ClientLimits.batchRows) } catch {
+      do throws(SQLError) { mayHaveMore = try await decode(into: &batch) } catch {
         try await sink.checkBeforeMalformedRow(batch)
         throw error
       }
@@ -32,6 +34,16 @@ final class CopyInProgress {
       guard mayHaveMore else { return }
       batch.removeAll(keepingCapacity: true)
     }
+  }
+
+  private func decode(into batch: inout [[StoredValue]]) async throws(SQLError) -> Bool {
+    guard decoder.bufferedBytes > LargeRows.bytes else {
+      return try decoder.decode(into: &batch, maximumRows: ClientLimits.batchRows)
+    }
+    // A second reference would make it copy its buffers.
+    var busy = exchange(&decoder, with: idleDecoder)
+    defer { decoder = busy }
+    return try await LargeRows.decode(with: &busy, into: &batch)
   }
 }
 
@@ -67,8 +79,15 @@ extension PostgresSession {
       try encoder.appendStart(to: &output)
       while let batch = try await source.nextBatch(maximumRows: ClientLimits.batchRows) {
         for row in 0..<batch.rowCount {
-          try encoder.append(batch[row], to: &output)
-          if isOutputFull, await !flushAndDrain() {
+          let isLarge = LargeRows.isLarge(batch[row])
+          if isLarge {
+            try await sendLargeRow(by: &encoder) { [row = batch[row]] (encoder, output) throws(SQLError) in
+              try encoder.append(row, to: &output)
+            }
+          } else {
+            try encoder.append(batch[row], to: &output)
+          }
+          if isLarge || isOutputFull, await !flushAndDrain() {
             source.close()
             return nil
           }

@@ -41,6 +41,9 @@ package struct CopyDecoder: Sendable {
     if options.format == .binary { binary.append(bytes) } else { lines.append(bytes) }
   }
 
+  /// Of the text that has not been decoded.
+  package var bufferedBytes: Int { lines.bufferedBytes }
+
   /// Marks the end of the data. `decode` then returns the last rows.
   package mutating func finish() {
     if options.format == .binary { binary.finish() } else { lines.finish() }

@@ -146,9 +146,14 @@ package struct CopyEncoder: Sendable {
       output.append(options.quote)
     } else {
       guard value.contains(where: isSpecialInText) else { return }
-      let copy = Array(value)
+      var rest = ArraySlice(Array(value))
       output.truncate(to: place)
-      for byte in copy { appendEscaped(byte, to: &output) }
+      while let special = rest.firstIndex(where: isSpecialInText) {
+        output.append(rest[..<special])
+        appendEscaped(rest[special], to: &output)
+        rest = rest[(special + 1)...]
+      }
+      output.append(rest)
     }
   }
 
@@ -169,15 +174,9 @@ package struct CopyEncoder: Sendable {
     case 11: letter = "v"
     case 12: letter = "f"
     case 13: letter = "r"
-    case UInt8(ascii: "\\"), options.delimiter:
-      output.append(UInt8(ascii: "\\"))
-      output.append(byte)
-      return
-    default:
-      output.append(byte)
-      return
+    default: letter = Unicode.Scalar(byte)
     }
     output.append(UInt8(ascii: "\\"))
-    output.append(UInt8(ascii: letter))
+    output.append(UInt8(letter.value))
   }
 }

@@ -14,8 +14,8 @@ struct CopyLineReader: Sendable {
     case both
   }
 
-  /// Maximum length of a line.
-  static let maximumLineBytes = 64 << 20
+  /// The text of the largest row, whose bytes may take two characters each.
+  static let maximumLineBytes = 514 << 20
 
   private let isCSV: Bool
   private let quote: UInt8
@@ -47,6 +47,9 @@ struct CopyLineReader: Sendable {
     buffer.append(contentsOf: bytes)
   }
 
+  /// Of the lines that have not been taken.
+  var bufferedBytes: Int { buffer.count - lineStart }
+
   /// Marks the end of the data.
   mutating func finish() { isFinished = true }
 
@@ -76,7 +79,7 @@ struct CopyLineReader: Sendable {
         scanned = buffer.withUnsafeBytes { $0.firstPlace(from: start, of: special, 10, 13) }
       }
     }
-    guard buffer.count - lineStart <= Self.maximumLineBytes else {
+    guard bufferedBytes <= Self.maximumLineBytes else {
       throw SQLError(.programLimitExceeded, "COPY line is longer than \(Self.maximumLineBytes) bytes")
     }
     guard isFinished, lineStart < buffer.count else { return nil }

@@ -13,7 +13,7 @@ package struct FrontendDecoder: Sendable {
     /// Answers to authentication requests.
     package var authenticationBytes = 65_535
     /// Queries, parameters and COPY data.
-    package var messageBytes = 64 << 20
+    package var messageBytes = CopyLineReader.maximumLineBytes
 
     /// The default limits.
     package init() {}

@@ -53,10 +53,9 @@ package protocol ShardAccess: AnyObject {
   /// Returns once all that the shard has committed has reached its fullsync level.
   func confirm(on shardID: ShardID) async throws(ShardFailure)
 
-  /// Compacts tablets of a shard. Returns why some were left as they were.
-  func vacuum(_ tablets: [TabletID], isFull: Bool, on shardID: ShardID, metadataIndex: UInt64)
-    async throws(ShardFailure)
-    -> [TabletID: String]
+  /// Waits until tablets of a shard have their indexes, then may compact them. Returns why some were left as they were.
+  func maintain(_ tablets: [TabletID], _ upkeep: TabletUpkeep, on shardID: ShardID, metadataIndex: UInt64)
+    async throws(ShardFailure) -> [TabletID: String]
 
   /// Not before any commit that an answer of a shard has shown or confirmed. Later commits come after it.
   var clock: Timestamp { get }
@@ -128,6 +127,8 @@ package struct ClockQuestion: Sendable, Equatable {
   var tablets: [TabletID] = []
   /// The shard keeps what this snapshot needs too.
   var oldestSnapshot: Timestamp?
+  /// Those of the snapshots that may stay open for long.
+  package var longSnapshots: [Timestamp] = []
   /// The shard answers once its log has all commits up to this timestamp, and does nothing else.
   var closes: Timestamp?
   /// What `ShardRequest.clock` means.
@@ -178,6 +179,13 @@ package indirect enum ShardFailure: Error, Sendable, Equatable {
   case transactionLost
   /// The call was cancelled.
   case cancelled
+}
+
+package enum TabletUpkeep: Sendable {
+  case awaitIndexes
+  case vacuum
+  /// Also tablets that would gain little.
+  case vacuumFull
 }
 
 /// Details of a violated constraint, for the error message.

@@ -371,6 +371,10 @@ final class StorageCall: ShardCall {
       guard await search.pause() else { throw .unavailable(search.reason) }
       if isCancelled { throw .cancelled }
       state = .created
+    case .resourceExhausted where error.isForMessageSize:
+      let refusal = SQLError(
+        .programLimitExceeded, "the statement's values are too large for a shard", detail: error.message)
+      throw .statement(refusal, nil)
     case .resourceExhausted:
       throw .unavailable(search.reason)
     default:

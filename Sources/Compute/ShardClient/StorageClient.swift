@@ -194,12 +194,13 @@ package final class StorageClient: ShardAccess {
     }
   }
 
-  package func vacuum(_ tablets: [TabletID], isFull: Bool, on shardID: ShardID, metadataIndex: UInt64)
+  package func maintain(_ tablets: [TabletID], _ upkeep: TabletUpkeep, on shardID: ShardID, metadataIndex: UInt64)
     async throws(ShardFailure) -> [TabletID: String]
   {
     let request = Kunlog_Storage_V1_VacuumRequest.with {
       ($0.clusterID, $0.shardID, $0.metadataIndex) = (Data(clusterID.rawValue), shardID.rawValue, metadataIndex)
-      ($0.tabletIds, $0.isFull) = (tablets.map(\.rawValue), isFull)
+      $0.tabletIds = tablets.map(\.rawValue)
+      ($0.isFull, $0.onlyAwaitsIndexes) = (upkeep == .vacuumFull, upkeep == .awaitIndexes)
     }
     return try await askLeader(of: shardID, StorageMethods.vacuum, request, patienceMilliseconds: 86_400_000) {
       if $0.hasNotLeader { return .elsewhere($0.notLeader) }

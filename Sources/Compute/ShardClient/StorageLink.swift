@@ -51,7 +51,7 @@ package final class StorageLink {
     self.port = port
     self.clusterID = clusterID
     self.image = image
-    channel = RPCChannel(host: host, port: port, tls: tls)
+    channel = RPCChannel(host: host, port: port, tls: tls, options: .forRows)
   }
 
   /// Ends the connection; its requests fail.

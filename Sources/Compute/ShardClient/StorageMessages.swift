@@ -43,6 +43,7 @@ enum StorageMessages {
       if let question = request.clockQuestion {
         $0.clockQuestion.tabletIds = question.tablets.map(\.rawValue)
         if let oldest = question.oldestSnapshot { $0.clockQuestion.oldestSnapshot = oldest.wire }
+        $0.clockQuestion.longSnapshots = question.longSnapshots.map(\.wire)
         if let closes = question.closes { $0.clockQuestion.closes = closes.wire }
         $0.clockQuestion.proposes = question.purpose == .proposes
         $0.clockQuestion.onlyTells = question.purpose == .onlyTells

@@ -4,6 +4,7 @@ import Metadata
 import OperationsWire
 import ProtocolOperations
 import Plans
+import SQLParser
 import SQLTypes
 import Settings
 
@@ -84,8 +85,14 @@ struct ActivityTables {
         "partitions_total": isPartitioned ? work.copies.count : 0,
         "partitions_done": isPartitioned ? min(work.copies.count, change.doneSteps / work.stepsPerCopy) : 0,
       ]
+      var command = "CREATE INDEX"
+      if case .createIndex(let statement)? = (try? SQLParser.parse(change.plan.text))?.first?.statement,
+        statement.isConcurrent
+      {
+        command += " CONCURRENTLY"
+      }
       let texts: Row = [
-        "relid": oid(change.plan.objectID), "command": .text("CREATE INDEX"), "phase": .text("building index"),
+        "relid": oid(change.plan.objectID), "command": .text(command), "phase": .text("building index"),
       ]
       return row.merging(texts) { $1 }.merging(numbers.mapValues { .integer(Int64($0)) }) { $1 }
     }

@@ -22,6 +22,7 @@ extension TransactionControl {
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
       try await session.services.snapshots.take(scope.cancellation)
     }
+    if modes.isReadOnly { transaction.snapshot?.isLikelyLong = true }
   }
 
   /// As in PostgreSQL, a utility statement also fixes its transaction's snapshot and isolation level, even if it reads no rows.

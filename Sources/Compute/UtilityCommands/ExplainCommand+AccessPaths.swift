@@ -6,6 +6,7 @@ import SessionCore
 import SessionModel
 import ShardClient
 import StorageModel
+import TabletSQL
 
 /// EXPLAIN: how the tablets find rows, which only their engine knows.
 extension ExplainCommand {
@@ -69,7 +70,10 @@ extension ExplainCommand {
         return paths
       }
       let rows = (0..<steps.rowCount).map { Array(steps[$0]) }
-      paths.append(rows.map { ($0[0].integerValue ?? 0, $0[1].integerValue ?? 0, $0[3].textValue ?? "") })
+      paths.append(
+        rows.map {
+          ($0[0].integerValue ?? 0, $0[1].integerValue ?? 0, TabletSchema.clustered(planLine: $0[3].textValue ?? ""))
+        })
     }
     return paths
   }

@@ -13,6 +13,10 @@ import Synchronization
 package final class MemoryBudget {
   /// The least that a statement gets. Clients set `work_mem` far lower for PostgreSQL, which then uses the disk.
   package static let minimumBytes = 256 << 20
+  /// The largest row that is stored or sent: a value of 256 MiB, and some more columns.
+  package static let maximumRowBytes = 257 << 20
+  /// A value is copied on its way through SQLite, for which a statement gets this multiple of its largest one in addition.
+  private static let copies = 8
   /// The process's total is changed in steps of this size, so that small statements share nothing.
   private static let stepBytes = 1 << 20
   /// A statement gets this much even if others have used up the process's budget.
@@ -20,6 +24,7 @@ package final class MemoryBudget {
 
   private let limitBytes: Int
   private var usedBytes = 0
+  private var largestValueBytes = 0
   /// Its part of the process's total.
   private var reservedBytes = 0
   private var isLarge = false
@@ -56,7 +61,7 @@ package final class MemoryBudget {
     var methods = sqlite3_mem_methods()
     methods.xMalloc = { size in
       let memory = malloc(Int(size))
-      MemoryBudget.current?.add(malloc_usable_size(memory))
+      MemoryBudget.current?.add(malloc_usable_size(memory), forValue: Int(size))
       return memory
     }
     methods.xFree = { memory in
@@ -66,7 +71,7 @@ package final class MemoryBudget {
     methods.xRealloc = { memory, size in
       let before = malloc_usable_size(memory)
       guard let grown = realloc(memory, Int(size)) else { return nil }
-      MemoryBudget.current?.add(malloc_usable_size(grown) - before)
+      MemoryBudget.current?.add(malloc_usable_size(grown) - before, forValue: Int(size))
       return grown
     }
     methods.xSize = { Int32(clamping: malloc_usable_size($0)) }
@@ -88,7 +93,20 @@ package final class MemoryBudget {
   }
 
   /// Negative if the budget is exceeded.
-  private var roomBytes: Int { min(limitBytes, processRoomBytes) - usedBytes }
+  private var roomBytes: Int { min(ownLimitBytes, processRoomBytes) - usedBytes }
+
+  private var ownLimitBytes: Int { limitBytes + Self.copies * largestValueBytes }
+
+  private func note(valueBytes: Int) {
+    if valueBytes >= Self.stepBytes {
+      largestValueBytes = max(largestValueBytes, min(valueBytes, Self.maximumRowBytes))
+    }
+  }
+
+  private func add(_ bytes: Int, forValue valueBytes: Int) {
+    note(valueBytes: valueBytes)
+    add(bytes)
+  }
 
   /// Counts memory that was taken, or given back if negative.
   func add(_ bytes: Int) {
@@ -106,9 +124,12 @@ package final class MemoryBudget {
   /// Checks that the statement could take this much more.
   /// - Throws: 53200.
   func require(_ bytes: Int) throws(SQLError) {
-    guard bytes > roomBytes else { return }
-    refusal = failure(needing: bytes)
-    throw failure(needing: bytes)
+    if bytes > roomBytes { throw refuse(failure(needing: bytes)) }
+  }
+
+  private func refuse(_ error: SQLError) -> SQLError {
+    refusal = error
+    return error
   }
 
   /// Counts memory that the statement is about to take.
@@ -122,15 +143,18 @@ package final class MemoryBudget {
   static func require(valueBytes: Double) throws(SQLError) {
     // The functions refuse values beyond PostgreSQL's limit themselves, with its error.
     guard valueBytes >= Double(stepBytes), valueBytes < Double(1 << 30), let current else { return }
+    let bytes = Int(valueBytes)
     current.isLarge = true
-    try current.require(2 * Int(valueBytes))
+    if bytes > maximumRowBytes, 2 * bytes > current.limitBytes { throw current.refuse(.valueTooLarge) }
+    current.note(valueBytes: bytes)
+    try current.require(2 * bytes)
   }
 
   /// The same as a `TextFunctions.SizeCheck`.
   static func admit(_ bytes: Int) throws(SQLError) { try require(valueBytes: Double(bytes)) }
 
   private func failure(needing bytes: Int) -> SQLError {
-    guard processRoomBytes < limitBytes, bytes <= limitBytes - usedBytes else {
+    guard processRoomBytes < ownLimitBytes, bytes <= ownLimitBytes - usedBytes else {
       return SQLError(
         .outOfMemory, "the statement needs more memory than work_mem allows",
         detail: "The limit is \(limitBytes >> 20)MB on each node.",
@@ -146,9 +170,14 @@ package final class MemoryBudget {
 
   private func limitLengths() {
     guard let running else { return }
-    let room = roomBytes
-    if room < 0, refusal == nil { refusal = failure(needing: 0) }
-    sqlite3_limit(running.database, SQLITE_LIMIT_LENGTH, min(running.lengthBytes, Int32(clamping: max(1, room))))
+    if roomBytes < 0, refusal == nil { refusal = failure(needing: 0) }
+    sqlite3_limit(running.database, SQLITE_LIMIT_LENGTH, min(running.lengthBytes, Int32(clamping: longestValueBytes)))
+  }
+
+  /// A new largest value brings its own room.
+  private var longestValueBytes: Int {
+    guard roomBytes > 0 else { return 1 }
+    return min(processRoomBytes - usedBytes, max(limitBytes - usedBytes, Self.maximumRowBytes))
   }
 
   /// `sqlite3_step` within the budget.
@@ -162,12 +191,26 @@ package final class MemoryBudget {
     let result = sqlite3_step(statement)
     var failure = result == SQLITE_ROW || result == SQLITE_DONE ? nil : refusal
     if failure == nil, result == SQLITE_TOOBIG, lengthBytes > SQLiteDatabase.briefBytes {
-      failure = self.failure(needing: 0)
+      failure = longestValueBytes < Self.maximumRowBytes ? self.failure(needing: 0) : .valueTooLarge
     }
     (running, refusal) = (outer, nil)
     sqlite3_limit(database, SQLITE_LIMIT_LENGTH, lengthBytes)
     limitLengths()
     return (result, failure)
+  }
+}
+
+extension SQLError {
+  fileprivate static let valueTooLarge = SQLError(
+    .programLimitExceeded, "a value or row is larger than 256 MiB",
+    hint:
+      "Split it into several rows. With a higher work_mem, a statement can compute with it, but not store or return it."
+  )
+
+  /// For a row beyond `MemoryBudget.maximumRowBytes`.
+  package static func rowTooLarge(bytes: Int) -> SQLError {
+    SQLError(
+      .programLimitExceeded, "row is too big: size \(bytes), maximum size 256 MiB", hint: "Split it into several rows.")
   }
 }
 

@@ -108,14 +108,23 @@ package struct KeyTable: Sendable, Hashable {
   ///
   /// - Parameter key: the columns that identify a row, in the table's order.
   func creation(_ table: TableDefinition, key: [String]) -> String {
-    let columns = key.enumerated().map { place, name in
-      let type = table.columns.first { $0.name == name }?.type
-      let collation = type?.sqliteCollation.map { " COLLATE \($0)" } ?? ""
-      return "p\(place + 1) \(type?.sqliteColumnType ?? "INTEGER")\(collation)"
-    }
-    return
-      "CREATE TABLE IF NOT EXISTS main.\(quotedName) (k \(kind.hasTexts ? "TEXT" : "INTEGER"), \(columns.joined(separator: ", ")), "
+    text(table, key: key).replacing("CREATE TABLE ", with: "CREATE TABLE IF NOT EXISTS main.", maxReplacements: 1)
+  }
+
+  /// The same as SQLite's schema has it.
+  package func text(_ table: TableDefinition, key: [String]) -> String {
+    let columns = columnTypes(table, key: key).enumerated().map { $0 == 0 ? "k \($1)" : "p\($0) \($1)" }
+    return "CREATE TABLE \(quotedName) (\(columns.joined(separator: ", ")), "
       + "PRIMARY KEY (k, \(Self.places(key)))) WITHOUT ROWID"
+  }
+
+  /// With their collations.
+  package func columnTypes(_ table: TableDefinition, key: [String]) -> [String] {
+    [kind.hasTexts ? "TEXT" : "INTEGER"]
+      + key.map { name in
+        let type = table.columns.first { $0.name == name }?.type
+        return (type?.sqliteColumnType ?? "INTEGER") + (type?.sqliteCollation.map { " COLLATE \($0)" } ?? "")
+      }
   }
 
   /// The statement that fills it from the tablet's rows, in its order.
@@ -152,8 +161,14 @@ package struct KeyTable: Sendable, Hashable {
   }
 
   private func insertion(into target: String, from rows: String, _ key: [String]) -> String {
-    "INSERT INTO \(target) SELECT e.value, \(key.indices.map { "r.p\($0 + 1)" }.joined(separator: ", ")) "
-      + "FROM \(keys(from: rows, key))"
+    "INSERT INTO \(target) \(entries(of: rows, key: key))"
+  }
+
+  /// The query for what it holds of some rows.
+  ///
+  /// - Parameter rows: what follows FROM.
+  package func entries(of rows: String, key: [String]) -> String {
+    "SELECT e.value, \(key.indices.map { "r.p\($0 + 1)" }.joined(separator: ", ")) FROM \(keys(from: rows, key))"
   }
 
   /// The keys `e` of rows `r`. The inner query keeps the table's column names apart from those of `json_each`.

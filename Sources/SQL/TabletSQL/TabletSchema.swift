@@ -3,10 +3,18 @@ import SQLTypes
 
 /// The SQL that creates a tablet's table in SQLite. The engine runs it. A compute node runs it first on a database in
 /// memory, so that a definition that SQLite refuses never reaches the metadata log.
-///
-/// A table with a primary key is created WITHOUT ROWID, even if the key is a single integer. Otherwise SQLite would
-/// make the key an alias of the row id and replace NULL by a new number, which PostgreSQL refuses.
 package enum TabletSchema {
+  /// Where a table with a primary key has its rows.
+  package enum Layout: Sendable, Equatable {
+    /// In the key's B-tree (WITHOUT ROWID). A search reads each row whole that it compares.
+    case clustered
+    /// Under row ids, with an index for the key, whose columns have these numbers. That suits large rows.
+    case heap(key: [Int])
+  }
+
+  /// The declared type of an integer key in a heap. With INTEGER it would be the row id, and NULL would become a new number.
+  package static let heapKeyType = "INT"
+
   /// The first column of a table without a primary key.
   package static let hiddenKeyColumn = "_kunlog_row_id"
 
@@ -51,11 +59,12 @@ package enum TabletSchema {
   }
 
   /// The statements that create the table and its indexes, in order.
-  package static func createStatements(_ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition]) -> [String]
-  {
+  package static func createStatements(
+    _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition], _ layout: Layout = .clustered
+  ) -> [String] {
     let key = keyColumns(table, indexes: indexes)
-    return [tableStatement(id, table, indexes: indexes)]
-      + indexes.flatMap { indexStatements(id, table, $0, key: key) }
+    return [tableStatement(id, table, indexes: indexes, layout)]
+      + indexes.flatMap { indexStatements(id, table, $0, key: key, layout) }
   }
 
   /// The columns that identify a row, in the table's order.
@@ -66,12 +75,15 @@ package enum TabletSchema {
   }
 
   /// The statement that creates the table.
-  package static func tableStatement(_ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition]) -> String {
+  package static func tableStatement(
+    _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition], _ layout: Layout = .clustered
+  ) -> String {
     var parts: [String] = []
     let primaryKey = indexes.first { $0.isRowKey }
     if primaryKey == nil { parts.append("\(quoted(hiddenKeyColumn)) INTEGER PRIMARY KEY") }
     for (place, name) in columnNames(table).enumerated() {
-      parts.append(table.column(ofAttribute: place + 1).map { columnText(table.columns[$0 - 1]) } ?? quoted(name))
+      let column = table.column(ofAttribute: place + 1).map { table.columns[$0 - 1] }
+      parts.append(column.map { columnText($0, isHeapKey: layout.heapKey.contains(place + 1)) } ?? quoted(name))
     }
     for check in table.checks {
       parts.append("CONSTRAINT \(quoted(check.name)) CHECK (\(check.storageExpression))")
@@ -81,7 +93,7 @@ package enum TabletSchema {
       parts.append("PRIMARY KEY (\(columns.joined(separator: ", ")))")
     }
     return "CREATE TABLE \(quoted(tableName(id))) (\(parts.joined(separator: ", ")))"
-      + (primaryKey == nil ? "" : " WITHOUT ROWID")
+      + (primaryKey == nil || layout != .clustered ? "" : " WITHOUT ROWID")
   }
 
   /// A `tableStatement` whose columns may all be null, except those of the primary key.
@@ -109,13 +121,16 @@ package enum TabletSchema {
 
   /// The statements that create an index and fill it.
   ///
-  /// - Parameter key: see `keyColumns`.
+  /// - Parameters:
+  ///   - key: see `keyColumns`.
+  ///   - filled: key tables that exist already.
   package static func indexStatements(
-    _ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition, key: [String]
+    _ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition, key: [String], _ layout: Layout = .clustered,
+    except filled: Set<String> = []
   ) -> [String] {
-    trees(id, table, index).map(\.creation)
+    trees(id, table, index, layout).map(\.creation)
       + KeyTable.tables(of: index, in: table).flatMap {
-        [$0.creation(table, key: key), $0.filling(id, key: key)]
+        (filled.contains($0.name) ? [] : [$0.creation(table, key: key), $0.filling(id, key: key)])
           + $0.triggers(id, table, key: key)
       }
   }
@@ -139,12 +154,16 @@ package enum TabletSchema {
   }
 
   /// SQLite's indexes for an index: its own, unless the rows are stored by it, and the one in the order of its languages.
-  package static func trees(_ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition) -> [Tree] {
+  package static func trees(
+    _ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition, _ layout: Layout = .clustered
+  ) -> [Tree] {
     var condition = index.options.condition.map { " WHERE \($0.storageExpression)" } ?? ""
     // SQLite has no index for the operators of GIN and GiST. Such an index stays empty; see `KeyTable`.
     if !index.options.isOrdered { condition = " " + emptyCondition }
+    // Plans rely on equal values being in the order of the primary key, which SQLite adds itself if the table is clustered.
+    let tail = index.isUnique ? [] : layout.heapKey.map { quoted(columnNames(table)[$0 - 1]) }
     func target(_ keys: [String]) -> String {
-      let parts = zip(keys, index.parts).map { $1.isDescending ? $0 + " DESC" : $0 }
+      let parts = zip(keys, index.parts).map { $1.isDescending ? $0 + " DESC" : $0 } + tail
       return "ON \(quoted(tableName(id))) (\(parts.joined(separator: ", ")))" + condition
     }
     let keys = index.parts.map { keyText($0, table) }
@@ -177,10 +196,21 @@ package enum TabletSchema {
     "INSERT INTO \(quoted(tableName(id))) DEFAULT VALUES"
   }
 
-  private static func columnText(_ column: ColumnDefinition) -> String {
-    var text = "\(quoted(column.name)) \(column.keepsNegativeZero ? exactFloatType : column.type.sqliteColumnType)"
+  /// A line of SQLite's plan as it would be if the table were clustered.
+  package static func clustered(planLine line: String) -> String {
+    var words = line.split(separator: " ", omittingEmptySubsequences: false)
+    guard let place = words.firstIndex(where: { $0.hasPrefix("sqlite_autoindex_t") }),
+      let using = words[..<place].lastIndex(of: "USING")
+    else { return line }
+    words.replaceSubrange(using...place, with: words[0] == "SCAN" ? [] : ["USING PRIMARY KEY"])
+    return words.joined(separator: " ")
+  }
+
+  private static func columnText(_ column: ColumnDefinition, isHeapKey: Bool) -> String {
+    let type = column.keepsNegativeZero ? exactFloatType : column.type.sqliteColumnType
+    var text = "\(quoted(column.name)) \(isHeapKey && type == "INTEGER" ? heapKeyType : type)"
     if let collation = column.type.sqliteCollation { text += " COLLATE \(collation)" }
-    if column.isNotNull { text += " NOT NULL" }
+    if column.isNotNull || isHeapKey { text += " NOT NULL" }
     // The default is the value for rows older than the column. New rows always have a value for every column.
     guard let value = column.missingValue else { return text }
     guard column.keepsNegativeZero, case .real = value else { return text + " DEFAULT \(literal(value))" }
@@ -201,4 +231,8 @@ package enum TabletSchema {
       "X'" + bytes.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined() + "'"
     }
   }
+}
+
+extension TabletSchema.Layout {
+  fileprivate var heapKey: [Int] { if case .heap(let key) = self { key } else { [] } }
 }

@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
+import SQLite
 import StorageEngine
 import StorageModel
 
@@ -11,14 +12,14 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var directory: String
   /// Threads for SQLite's work.
   package var workers: Int
-  /// Most idle connections kept open, over all tablets.
+  /// Most idle connections to files, over all tablets.
   package var maximumIdleConnections: Int
   /// Most tablets whose newest version is kept ready for reading.
   package var maximumOpenTablets = 64
   /// A transaction's changes beyond this size go to a file.
   package var changeMemoryBytes = 8 << 20
   /// Most bytes of rows that a write or a locking read returns. They are kept in memory until they are locked.
-  package var maximumRowBytes = 256 << 20
+  package var maximumRowBytes = MemoryBudget.maximumRowBytes
   /// A transaction that has had a snapshot for longer is rolled back.
   package var maximumSnapshotMilliseconds = SnapshotAge.maximumMilliseconds
   /// Most bytes of committed changes that are kept in memory for older snapshots.
@@ -89,6 +90,8 @@ package final class SQLiteEngine: StorageEngine {
   package internal(set) var wantedTablets: Set<TabletID> = []
   package var onWanted: (@LoopActor ((tablet: TabletID, problem: String)?) -> Void)?
   package var copyFromLeader: TabletCopySource?
+  package var takeCheckpoint: (@LoopActor () async -> Void)?
+  package var log: (@LoopActor (String) -> Void)?
   let copiedLoadBytes: Int
   /// The tablet that is being fetched for a repair.
   var replacing: TabletID?
@@ -205,7 +208,9 @@ package final class SQLiteEngine: StorageEngine {
   }
 
   package func occupancy(of tablet: TabletID) async -> TabletOccupancy? {
-    await workers.run { [path = directory.tabletPath(tablet)] in TabletFile.occupancy(path, tablet) }
+    await workers.run { [path = directory.tabletPath(tablet), isDurable] in
+      TabletFile.occupancy(path, tablet, heapBar: isDurable ? .usual : nil)
+    }
   }
 
   package func stopWaiting() { isEnding = true }

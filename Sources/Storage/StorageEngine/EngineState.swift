@@ -26,9 +26,11 @@ package typealias TabletCopySource = @LoopActor (TabletID, _ index: UInt64, Snap
 package struct SnapshotTablet: Sendable, Hashable {
   package var id: TabletID
   package var sizeBytes: Int
-  /// In one directory, equal stamps mean equal rows. It ends with a hyphen and the last entry that has changed the tablet.
-  package var stamp: String
-  package init(id: TabletID, sizeBytes: Int, stamp: String) {
-    (self.id, self.sizeBytes, self.stamp) = (id, sizeBytes, stamp)
+  /// Rises when the tablet's file is replaced, as by a repair.
+  package var fileVersion: Int
+  /// The last entry that has changed the tablet.
+  package var appliedIndex: UInt64
+  package init(id: TabletID, sizeBytes: Int, fileVersion: Int, appliedIndex: UInt64) {
+    (self.id, self.sizeBytes, self.fileVersion, self.appliedIndex) = (id, sizeBytes, fileVersion, appliedIndex)
   }
 }

@@ -44,6 +44,8 @@ package protocol StorageEngine: AnyObject {
   func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionName)
   /// Keeps what is needed to read as of this timestamp, or of a later one, for some time.
   func keepHistory(from timestamp: Timestamp, forMilliseconds milliseconds: Int)
+  /// Makes reading at these snapshots cheap, however much changes, for some time.
+  func keepVersions(for snapshots: [Timestamp], forMilliseconds milliseconds: Int)
   /// The earliest timestamp that `keepHistory` has asked for and that has not expired.
   var oldestSnapshot: Timestamp? { get }
   /// At a follower: the leader's `oldestSnapshot`. What it needs is kept until this changes.
@@ -198,6 +200,10 @@ package protocol StorageEngine: AnyObject {
   /// Passes on a snapshot with the leader's tablet, whose last change must be this entry; or throws. The engine takes that
   /// instead of applying a load.
   var copyFromLeader: TabletCopySource? { get set }
+  /// Has the node call `checkpoint`, for work that a start should not repeat.
+  var takeCheckpoint: (@LoopActor () async -> Void)? { get set }
+  /// Is told why the engine takes a slower way.
+  var log: (@LoopActor (String) -> Void)? { get set }
   /// Replaces a tablet by the one in the snapshot that `fetch` passes on. No entry may be accepted until
   /// `fetch` is called, and the snapshot must contain all earlier ones. Later entries for the tablet wait meanwhile. One
   /// call at a time; changes nothing if it throws.

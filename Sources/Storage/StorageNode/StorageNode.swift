@@ -44,7 +44,7 @@ package final class StorageNode {
     self.feed = feed
     server = RPCServer(
       host: configuration.listenHost ?? configuration.host, port: configuration.port,
-      tls: configuration.tls?.acceptingTokens)
+      tls: configuration.tls?.acceptingTokens, options: .forRows)
     _ = AccessGuard.install(at: server, role: .storage, tls: configuration.tls) { feed.image }
     var logger = Logger(label: "storage")
     logger[metadataKey: "shard"] = "\(configuration.shardID)"

@@ -52,3 +52,17 @@ package enum StorageMethods {
   package static let status = RPCMethod<Kunlog_Storage_V1_StatusRequest, Kunlog_Storage_V1_StatusResponse>(
     service: service, method: "Status")
 }
+
+extension RPCOptions {
+  /// For connections that carry rows. A message can hold an update of the largest row, with its old and new values.
+  package static let forRows = {
+    var options = RPCOptions()
+    options.maximumMessageBytes = 544 << 20
+    options.maximumBufferedBytes += 2 * options.maximumMessageBytes
+    return options
+  }()
+}
+
+extension RPCError {
+  package var isForMessageSize: Bool { code == .resourceExhausted && message.hasPrefix("message of ") }
+}

@@ -105,27 +105,18 @@ extension FirstLane {
       }
     }
 
-    @Test("A row that is too large for a message or for a log entry ends a move or a way back with that reason", .long)
+    @Test("Rows that are larger than a log entry move, and their changes follow", .long)
     func largeRows() throws {
       let cluster = try Cluster()
-      func failure(_ arguments: String...) throws -> String {
-        let result = try Program.run(Program.kunlog, arguments + ["--data", cluster.data])
-        return result.status == 0 ? "" : result.errors
-      }
-      // Two such values exceed only the limit of an entry, or also that of a message.
-      for (round, bytes) in [8_100_000, 9_000_000].enumerated() {
-        _ = try cluster.query("CREATE TABLE moving (id int PRIMARY KEY, v text, w text) WITH (shard = 1)")
-        _ = try cluster.query("INSERT INTO moving VALUES (1, repeat('a', \(bytes)), '')")
-        try cluster.kunlog(["table", "move", "moving", "--to", "2", "--keep-source", "--data", cluster.data])
-        _ = try cluster.query("UPDATE moving SET v = repeat('b', \(bytes))")
-        let id = 2 * round + 1
-        try waitUntil("the way back is given up") { try show(id, cluster).contains("larger than the 15 MiB") }
-        try cluster.kunlog(["migration", "complete", "\(id)", "--data", cluster.data])
-        _ = try cluster.query("UPDATE moving SET w = v")
-        #expect(try failure("table", "move", "moving", "--to", "1").contains("larger than the 15 MiB"))
-        #expect(try cluster.query("SELECT length(v) + length(w) FROM moving") == "\(2 * bytes)")
-        _ = try cluster.query("DROP TABLE moving")
-      }
+      let data = ["--data", cluster.data]
+      _ = try cluster.query("CREATE TABLE moving (id int PRIMARY KEY, v text) WITH (shard = 1)")
+      _ = try cluster.query("INSERT INTO moving VALUES (1, repeat('a', 17000000)), (2, 'small')")
+      try cluster.kunlog(["table", "move", "moving", "--to", "2", "--keep-source"] + data)
+      _ = try cluster.query("UPDATE moving SET v = v || 'b'")
+      try cluster.kunlog(["migration", "reverse", "1"] + data)
+      #expect(try Moving.shard(of: "moving", cluster) == "1")
+      #expect(
+        try cluster.query("SELECT count(*) FROM moving WHERE v IN (repeat('a', 17000000) || 'b', 'smallb')") == "2")
     }
 
     @Test("TRUNCATE and indexes reach the kept copy, DROP TABLE ends the move, and a way back is called off")

@@ -187,15 +187,99 @@ struct ShadowTests {
     descending.parts = [IndexDefinition.Part(column: 3, isDescending: true), IndexDefinition.Part(column: 1)]
     computed.parts = [IndexDefinition.Part(column: 0, expression: expression("nullif(\"amount\" % 3, 0)", .int4))]
     partial.options.condition = expression("\"amount\" < '50'", .bool)
-    return [index(id, on: 3), index(id, on: 2, isUnique: true), descending, computed, partial]
+    var (trigrams, elements) = (index(id, on: 2), index(id, on: 3))
+    trigrams.parts[0].operatorClass = "gin_trgm_ops"
+    trigrams.options = IndexOptions(method: "gin")
+    trigrams.options.hasTypedKeys = true
+    elements.parts = [IndexDefinition.Part(column: 0, expression: expression("'[' || \"amount\" || ', 1]'", .jsonb))]
+    elements.options = trigrams.options
+    (elements.options.condition, elements.options.hasExtendedKeys) = (partial.options.condition, true)
+    return [index(id, on: 3), index(id, on: 2, isUnique: true), descending, computed, partial, trigrams, elements]
   }
 
-  @Test(arguments: 0..<5, [true, false])
-  func `An index that is built beside writers has the entries of one that is built at once`(kind: Int, isKeyed: Bool)
+  /// By way of large rows, which are deleted again.
+  private static func makeHeap(_ fixture: EngineFixture) async throws {
+    #expect(await fixture.engine.occupancy(of: tablet)?.needsHeap == false)
+    try await fixture.writeAlone("INSERT INTO t1 SELECT -id, hex(zeroblob(9000)), 0 FROM t1 LIMIT 60", 1)
+    try await fixture.checkpoint()
+    #expect(await fixture.engine.occupancy(of: tablet)?.needsHeap == true)
+    try await fixture.apply(.beginShadow(tablet, EngineFixture.accounts, indexes: [EngineFixture.primaryKey]))
+    try await fixture.apply(.compact(tablet))
+    #expect(await fixture.engine.occupancy(of: tablet)?.needsHeap == false)
+    try await fixture.writeAlone("DELETE FROM t1 WHERE id < 0", 1)
+  }
+
+  @Test func `One very large value among small rows calls for a heap`() async throws {
+    let fixture = try await Self.fixture(isDurable: true)
+    try await fixture.writeAlone("UPDATE t1 SET name = name || hex(zeroblob(400))", 1)
+    for (bytes, needsHeap) in [(50_000, false), (300_000, true)] {
+      try await fixture.writeAlone("UPDATE t1 SET name = hex(zeroblob(\(bytes))) WHERE id = 3000", 1)
+      try await fixture.checkpoint()
+      #expect(await fixture.engine.occupancy(of: Self.tablet)?.needsHeap == needsHeap)
+    }
+    await fixture.finish()
+  }
+
+  @Test func `A heap keeps its key and the order of its indexes through alterations`() async throws {
+    let (heap, plain) = (try await Self.fixture(isDurable: true), try await Self.fixture())
+    try await Self.makeHeap(heap)
+    for row in ["NULL, 'a', 1", "2, 'a', 1"] {
+      let id = try heap.begin()
+      let failure = await #expect(throws: EngineFailure.self) {
+        try await heap.write("INSERT INTO t1 VALUES (\(row))", 1, in: id)
+      }
+      #expect(failure?.constraint == (row.first == "N" ? .notNull(column: "id") : .primaryKey(columns: ["id"])))
+      await heap.engine.rollback(id)
+    }
+    let index = Self.index(20010, on: 3)
+    var renamed = EngineFixture.accounts
+    (renamed.columns[0].name, renamed.definitionIndex) = ("number", 40)
+    for change in [
+      TabletChange.createIndex(Self.tablet, EngineFixture.accounts, index),
+      .alter(Self.tablet, renamed, indexes: [EngineFixture.primaryKey, index]),
+      .alter(Self.tablet, Self.retyped, indexes: [Self.keyedByName, index]),
+    ] {
+      for fixture in [heap, plain] { try await fixture.apply(change) }
+      #expect(try await heap.checksum(1) == plain.checksum(1))
+      let (id, definition) = (try heap.begin(), heap.engine.tablets[Self.tablet]?.definitionIndex ?? 0)
+      let columns = try await heap.read(
+        "SELECT cid FROM pragma_index_xinfo('i20010')", [1], definitionIndex: definition, in: id)
+      #expect(columns == [2, definition == 50 ? 1 : 0, -1].map { [.integer($0)] })
+      await heap.engine.rollback(id)
+    }
+    for fixture in [heap, plain] { await fixture.finish() }
+  }
+
+  @Test(arguments: [0, 5])
+  func `After a restart, an index takes the trees that the last checkpoint has`(kind: Int) async throws {
+    let (built, plain) = (try await Self.fixture(isDurable: true), try await Self.fixture())
+    built.engine.takeCheckpoint = { try? await built.checkpoint() }
+    let planned = [EngineFixture.primaryKey, Self.kinds(20010)[kind]]
+    try await built.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: planned))
+    try await Self.untilReady(built)
+    let trees = try await built.readAlone("SELECT rootpage FROM sqlite_schema WHERE name GLOB '*tree?' ORDER BY 1", [1])
+    await built.closeAndRenew()
+    try await built.open()
+    for fixture in [built, plain] {
+      try await Self.disturb(fixture, 1)
+      try await fixture.apply(.createIndex(Self.tablet, EngineFixture.accounts, Self.kinds(20044)[kind]))
+    }
+    let query = "SELECT rootpage FROM sqlite_schema WHERE name GLOB '?20044*' AND rootpage > 0 ORDER BY 1"
+    #expect(try await built.readAlone(query, [1]) == trees)
+    #expect(try await built.checksum(1) == plain.checksum(1))
+    for fixture in [built, plain] { await fixture.finish() }
+  }
+
+  enum Storage: CaseIterable { case clustered, withoutKey, heap }
+
+  @Test(arguments: 0..<7, Storage.allCases)
+  func `An index that is built beside writers has the entries of one that is built at once`(kind: Int, storage: Storage)
     async throws
   {
+    let isKeyed = storage != .withoutKey
     let built = try await Self.fixture(keyed: isKeyed, isDurable: true)
     let plain = try await Self.fixture(keyed: isKeyed)
+    if storage == .heap { try await Self.makeHeap(built) }
     let planned = (isKeyed ? [EngineFixture.primaryKey] : []) + [Self.kinds(20010)[kind]]
     try await built.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: planned))
     for round in 1...12 {
@@ -216,7 +300,8 @@ struct ShadowTests {
     }
     #expect(try await built.readAlone("SELECT rootpage FROM sqlite_schema WHERE name = 'i20044'", [1]) == tree)
     #expect(try await built.checksum(1) == plain.checksum(1))
-    #expect(try FileSystem.list("\(built.directory)/tablets").allSatisfy { $0.hasPrefix("t1.sqlite") })
+    let files = try FileSystem.list("\(built.directory)/tablets")
+    #expect(!files.contains { $0.hasPrefix(storage == .heap ? "t1-2" : "t1-") })
     for fixture in [built, plain] { await fixture.finish() }
   }
 

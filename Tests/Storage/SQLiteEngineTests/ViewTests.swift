@@ -46,6 +46,9 @@ struct ViewTests {
     var number: UInt32 = 0
     fixture.engine.keepHistory(from: .zero, forMilliseconds: 600_000)
     for step in 0..<1000 {
+      if step > 300 {
+        fixture.engine.keepVersions(for: sessions.compactMap { $0?.snapshot.map(at) }, forMilliseconds: 100)
+      }
       let range = chance.below(sessions.count)
       guard var session = sessions[range] else {
         let last = committed[range].last!
@@ -125,6 +128,35 @@ struct ViewTests {
     let failure = await #expect(throws: EngineFailure.self) {
       try await fixture.read("SELECT name FROM t1", [1], in: late)
     }
+    #expect(failure?.error.sqlState.rawValue == "72000")
+    await fixture.finish()
+  }
+
+  @Test("A long snapshot reads a kept version, even when the commits since are forgotten and the file is compacted")
+  func keptVersion() async throws {
+    let fixture = EngineFixture { $0.maximumHistoryBytes = 1 << 20 }
+    try await fixture.open()
+    try await fixture.createAccounts(1, uniqueName: false)
+    fixture.engine.keepHistory(from: at(1), forMilliseconds: 600_000)
+    for time: UInt64 in 1...5 {
+      fixture.engine.keepVersions(for: [at(1), at(2)].filter { $0 < at(time) }, forMilliseconds: 600_000)
+      let writer = try fixture.begin()
+      let length = time < 4 ? 10 : 1_000_000
+      try await fixture.write(
+        "INSERT OR REPLACE INTO t1 VALUES (1, hex(randomblob(\(length))), \(time))", 1, in: writer)
+      try await fixture.commit(writer, at: at(time))
+    }
+    let tablet = TabletID(rawValue: 1)
+    try await fixture.apply(.beginShadow(tablet, EngineFixture.accounts, indexes: [EngineFixture.primaryKey]))
+    try await fixture.apply(.compact(tablet))
+    func amount(at time: UInt64) async throws(EngineFailure) -> [[StoredValue]] {
+      let reader = fixture.newID()
+      try? fixture.engine.begin(reader, options: TransactionOptions(isRepeatableRead: true))
+      fixture.engine.setSnapshot(.at(at(time)), readsNewest: false, of: reader)
+      return try await fixture.read("SELECT amount FROM t1", [1], in: reader)
+    }
+    for time: UInt64 in 1...3 { #expect(try await amount(at: time) == [[.integer(Int64(time))]]) }
+    let failure = await #expect(throws: EngineFailure.self) { try await amount(at: 4) }
     #expect(failure?.error.sqlState.rawValue == "72000")
     await fixture.finish()
   }

@@ -271,7 +271,7 @@ package final class ComputeSession: SessionBackend {
         throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block")
       }
       let tables = try catalog.maintainedTables(names, "vacuum", text: command.text)
-      try await host.maintenance.vacuum(tables, isFull: isFull, in: self)
+      try await host.maintenance.maintain(tables, isFull ? .vacuumFull : .vacuum, in: self)
       if analyzes { try await host.maintenance.analyze(tables, in: self) }
       return .done(.command("VACUUM"))
     case .unsupported(let name, let location):

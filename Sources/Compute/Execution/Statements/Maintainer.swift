@@ -4,12 +4,13 @@ import OperationsWire
 import SQLPlanner
 import SQLTypes
 import SessionModel
+import ShardClient
 
 /// Keeps statistics and continuous views current, and runs ANALYZE and VACUUM. Callers check the role's rights.
 @LoopActor
 package protocol Maintainer: AnyObject {
   func analyze(_ tables: [ObjectID], in session: ComputeSession) async throws(SQLError)
-  func vacuum(_ tables: [ObjectID], isFull: Bool, in session: ComputeSession) async throws(SQLError)
+  func maintain(_ tables: [ObjectID], _ upkeep: TabletUpkeep, in session: ComputeSession) async throws(SQLError)
   /// Notes a write, after enough of which the table is analyzed.
   func count(_ outcome: StatementOutcome, in table: ObjectID)
   /// The continuous views that this loop keeps current, by their ids.

@@ -17,7 +17,7 @@ enum JSONFunctions {
   /// `->`, `->>`, `#>`, `#>>` of jsonb.
   private static let access: [ScalarFunction] = {
     let member: @Sendable (SQLiteArguments) throws(SQLError) -> JSONValue? = { a throws(SQLError) in
-      try a.json(0).member(a.text(1))
+      try JSONBText(a.utf8(0)).member(a.text(1))?.parsed()
     }
     let element: @Sendable (SQLiteArguments) throws(SQLError) -> JSONValue? = { a throws(SQLError) in
       let json = try a.json(0)
@@ -30,7 +30,7 @@ enum JSONFunctions {
     }
     let atPath: @Sendable (SQLiteArguments) throws(SQLError) -> JSONValue? = { a throws(SQLError) in
       guard let path = try path(a, 1) else { return nil }
-      return try a.json(0).value(at: path)
+      return try JSONBText(a.utf8(0)).value(at: path)
     }
     return [
       ScalarFunction("pg_jsonb_field", 2) { a, _ throws(SQLError) in stored(try member(a)) },

@@ -175,6 +175,9 @@ package nonisolated struct Kunlog_Storage_V1_TabletStart: Sendable {
   /// The request has named this stamp, so the bytes are left out.
   package var isKnown: Bool = false
 
+  /// The last entry that has changed the tablet.
+  package var appliedIndex: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -593,7 +596,7 @@ nonisolated extension Kunlog_Storage_V1_SnapshotBytes: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_TabletStart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletStart"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}stamp\0\u{3}is_known\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}stamp\0\u{3}is_known\0\u{3}applied_index\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -604,6 +607,7 @@ nonisolated extension Kunlog_Storage_V1_TabletStart: SwiftProtobuf.Message, Swif
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.id) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.stamp) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.isKnown) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.appliedIndex) }()
       default: break
       }
     }
@@ -619,6 +623,9 @@ nonisolated extension Kunlog_Storage_V1_TabletStart: SwiftProtobuf.Message, Swif
     if self.isKnown != false {
       try visitor.visitSingularBoolField(value: self.isKnown, fieldNumber: 3)
     }
+    if self.appliedIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.appliedIndex, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -626,6 +633,7 @@ nonisolated extension Kunlog_Storage_V1_TabletStart: SwiftProtobuf.Message, Swif
     if lhs.id != rhs.id {return false}
     if lhs.stamp != rhs.stamp {return false}
     if lhs.isKnown != rhs.isKnown {return false}
+    if lhs.appliedIndex != rhs.appliedIndex {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

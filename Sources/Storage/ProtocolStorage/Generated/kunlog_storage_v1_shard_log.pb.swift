@@ -295,6 +295,15 @@ package nonisolated struct Kunlog_Storage_V1_ArrivalEntry: @unchecked Sendable {
     set {_uniqueStorage()._step = .ended(newValue)}
   }
 
+  /// The parts with this transaction's number hold a `ShardEntry` with the step. Since feature level 30.
+  package var inParts: UInt64 {
+    get {
+      if case .inParts(let v)? = _storage._step {return v}
+      return 0
+    }
+    set {_uniqueStorage()._step = .inParts(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Step: Equatable, Sendable {
@@ -305,6 +314,8 @@ package nonisolated struct Kunlog_Storage_V1_ArrivalEntry: @unchecked Sendable {
     case changes(Kunlog_Storage_V1_ArrivedChanges)
     case follow(Kunlog_Storage_V1_FollowArrival)
     case ended(Kunlog_Storage_V1_EndArrival)
+    /// The parts with this transaction's number hold a `ShardEntry` with the step. Since feature level 30.
+    case inParts(UInt64)
 
   }
 
@@ -1455,7 +1466,7 @@ nonisolated extension Kunlog_Storage_V1_FenceEntry.Action: SwiftProtobuf._ProtoN
 
 nonisolated extension Kunlog_Storage_V1_ArrivalEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ArrivalEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}migration_id\0\u{1}begin\0\u{1}rows\0\u{1}loaded\0\u{1}changes\0\u{2}\u{2}follow\0\u{1}ended\0\u{c}\u{7}\u{1}")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}migration_id\0\u{1}begin\0\u{1}rows\0\u{1}loaded\0\u{1}changes\0\u{2}\u{2}follow\0\u{1}ended\0\u{3}in_parts\0\u{c}\u{7}\u{1}")
 
   fileprivate class _StorageClass {
     var _tabletID: UInt64 = 0
@@ -1567,6 +1578,14 @@ nonisolated extension Kunlog_Storage_V1_ArrivalEntry: SwiftProtobuf.Message, Swi
             _storage._step = .ended(v)
           }
         }()
+        case 10: try {
+          var v: UInt64?
+          try decoder.decodeSingularUInt64Field(value: &v)
+          if let v = v {
+            if _storage._step != nil {try decoder.handleConflictingOneOf()}
+            _storage._step = .inParts(v)
+          }
+        }()
         default: break
         }
       }
@@ -1609,6 +1628,10 @@ nonisolated extension Kunlog_Storage_V1_ArrivalEntry: SwiftProtobuf.Message, Swi
       case .ended?: try {
         guard case .ended(let v)? = _storage._step else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      }()
+      case .inParts?: try {
+        guard case .inParts(let v)? = _storage._step else { preconditionFailure() }
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
       }()
       case nil: break
       }

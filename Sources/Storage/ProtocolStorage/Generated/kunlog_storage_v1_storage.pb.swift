@@ -794,6 +794,9 @@ package nonisolated struct Kunlog_Storage_V1_ClockQuestion: Sendable {
   /// The request's `clock` is a snapshot that has been taken. The leader raises its clock, and does nothing else.
   package var onlyTells: Bool = false
 
+  /// The oldest snapshots that have been open for a while. The shard keeps versions of tablets for them, for as long.
+  package var longSnapshots: [Kunlog_Storage_V1_Timestamp] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2565,6 +2568,9 @@ package nonisolated struct Kunlog_Storage_V1_VacuumRequest: Sendable {
   /// The shard first catches up to this record of the metadata log.
   package var metadataIndex: UInt64 = 0
 
+  /// Compacts nothing, but answers once the tablets have the indexes of that record.
+  package var onlyAwaitsIndexes: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -3081,7 +3087,7 @@ nonisolated extension Kunlog_Storage_V1_Timestamp: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClockQuestion"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_ids\0\u{3}oldest_snapshot\0\u{1}closes\0\u{1}proposes\0\u{3}only_tells\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_ids\0\u{3}oldest_snapshot\0\u{1}closes\0\u{1}proposes\0\u{3}only_tells\0\u{3}long_snapshots\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3094,6 +3100,7 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
       case 3: try { try decoder.decodeSingularMessageField(value: &self._closes) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.proposes) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.onlyTells) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.longSnapshots) }()
       default: break
       }
     }
@@ -3119,6 +3126,9 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
     if self.onlyTells != false {
       try visitor.visitSingularBoolField(value: self.onlyTells, fieldNumber: 5)
     }
+    if !self.longSnapshots.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.longSnapshots, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3128,6 +3138,7 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
     if lhs._closes != rhs._closes {return false}
     if lhs.proposes != rhs.proposes {return false}
     if lhs.onlyTells != rhs.onlyTells {return false}
+    if lhs.longSnapshots != rhs.longSnapshots {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -6169,7 +6180,7 @@ nonisolated extension Kunlog_Storage_V1_MySQLServerStatus: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Storage_V1_VacuumRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".VacuumRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}tablet_ids\0\u{3}is_full\0\u{3}metadata_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}tablet_ids\0\u{3}is_full\0\u{3}metadata_index\0\u{3}only_awaits_indexes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -6182,6 +6193,7 @@ nonisolated extension Kunlog_Storage_V1_VacuumRequest: SwiftProtobuf.Message, Sw
       case 3: try { try decoder.decodeRepeatedUInt64Field(value: &self.tabletIds) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.isFull) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.onlyAwaitsIndexes) }()
       default: break
       }
     }
@@ -6203,6 +6215,9 @@ nonisolated extension Kunlog_Storage_V1_VacuumRequest: SwiftProtobuf.Message, Sw
     if self.metadataIndex != 0 {
       try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 5)
     }
+    if self.onlyAwaitsIndexes != false {
+      try visitor.visitSingularBoolField(value: self.onlyAwaitsIndexes, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -6212,6 +6227,7 @@ nonisolated extension Kunlog_Storage_V1_VacuumRequest: SwiftProtobuf.Message, Sw
     if lhs.tabletIds != rhs.tabletIds {return false}
     if lhs.isFull != rhs.isFull {return false}
     if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.onlyAwaitsIndexes != rhs.onlyAwaitsIndexes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -75,6 +75,9 @@ package nonisolated struct Kunlog_Storage_V1_ChecksumsResponse: Sendable {
     set {content = .damage(newValue)}
   }
 
+  /// The file is from before feature level 30, although the replica has reached that.
+  package var lacksPageChecksums: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   /// If neither is set, the replica lacks the tablet.
@@ -212,7 +215,7 @@ nonisolated extension Kunlog_Storage_V1_ChecksumsRequest: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_ChecksumsResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ChecksumsResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}tablet_id\0\u{1}rows\0\u{1}damage\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}tablet_id\0\u{1}rows\0\u{1}damage\0\u{3}lacks_page_checksums\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -243,6 +246,7 @@ nonisolated extension Kunlog_Storage_V1_ChecksumsResponse: SwiftProtobuf.Message
           self.content = .damage(v)
         }
       }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.lacksPageChecksums) }()
       default: break
       }
     }
@@ -270,6 +274,9 @@ nonisolated extension Kunlog_Storage_V1_ChecksumsResponse: SwiftProtobuf.Message
     }()
     case nil: break
     }
+    if self.lacksPageChecksums != false {
+      try visitor.visitSingularBoolField(value: self.lacksPageChecksums, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -277,6 +284,7 @@ nonisolated extension Kunlog_Storage_V1_ChecksumsResponse: SwiftProtobuf.Message
     if lhs.index != rhs.index {return false}
     if lhs.tabletID != rhs.tabletID {return false}
     if lhs.content != rhs.content {return false}
+    if lhs.lacksPageChecksums != rhs.lacksPageChecksums {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

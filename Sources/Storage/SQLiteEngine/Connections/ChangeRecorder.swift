@@ -118,6 +118,7 @@ final class ChangeRecorder {
   func reset() {
     (failure, footprint, proposedRows) = (nil, WriteFootprint(), nil)
     indexedColumns = []
+    if values.capacity > 1 << 16 { values = [] }
     unchangedRows.reset(header)
     changes.reset(header)
   }
@@ -179,7 +180,7 @@ final class ChangeRecorder {
     let kind = ChangeFormat.Kind(rawValue: UInt8(sqlite3_value_int(arguments[0])))
     guard failure == nil else { return }
     if sqlite3_value_int(arguments[1]) == 0 {
-      values.removeAll(keepingCapacity: values.capacity <= 1 << 16)
+      values.removeAll(keepingCapacity: true)
       places.removeAll(keepingCapacity: true)
     }
     for argument in arguments.dropFirst(2) {
@@ -196,6 +197,12 @@ final class ChangeRecorder {
     guard indexedColumns.isEmpty || reportsChanges || kind == .update && keepsIndexedColumns else {
       return sqlite3_result_error(context, "the write does not maintain the table's global indexes", -1)
     }
+    // Only what can be read and moved is stored.
+    if kind != .delete, case let size = values.count - places[places.count - columnCount].lowerBound,
+      size > MemoryBudget.maximumRowBytes
+    {
+      return fail(.rowTooLarge(bytes: size), context)
+    }
     counts.all += 1
     if kind == .update {
       recordUpdate()
@@ -209,9 +216,13 @@ final class ChangeRecorder {
       try changes.spillIfLarge(to: spill)
       try unchangedRows.spillIfLarge(to: spill)
     } catch {
-      failure = error
-      sqlite3_interrupt(sqlite3_context_db_handle(context))
+      fail(error, context)
     }
+  }
+
+  private func fail(_ error: SQLError, _ context: OpaquePointer?) {
+    failure = error
+    sqlite3_interrupt(sqlite3_context_db_handle(context))
   }
 
   private var keepsIndexedColumns: Bool {

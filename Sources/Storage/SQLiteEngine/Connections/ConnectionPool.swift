@@ -30,6 +30,8 @@ final class ConnectionPool {
   }
 
   private static let maximumOpenForks = 32
+  /// Idle connections to forks hold no files, only up to `TabletConnection.cacheKilobytes` of pages.
+  private static let maximumIdleOnForks = 512
   /// A takeover costs a commit and the connection's cached pages. So many cost about as much as opening a connection.
   private static let takeoversPerConnection = 64
 
@@ -39,7 +41,7 @@ final class ConnectionPool {
   private let maximumIdle: Int
   private let spill: SpillStore
   private var idle: [Key: [TabletConnection]] = [:]
-  private var idleCount = 0
+  private var idleCounts = (files: 0, forks: 0)
   /// Their connections are only lent until another transaction needs one. The oldest comes first.
   var openForks: [OpenFork] = []
   /// How often that has happened since the last writer was opened.
@@ -108,8 +110,12 @@ final class ConnectionPool {
 
   private func takeIdle(_ key: Key) -> TabletConnection? {
     guard let place = idle.index(forKey: key), let connection = idle.values[place].popLast() else { return nil }
-    idleCount -= 1
+    count(connection, -1)
     return connection
+  }
+
+  private func count(_ connection: TabletConnection, _ change: Int) {
+    if connection.isOnForks { idleCounts.forks += change } else { idleCounts.files += change }
   }
 
   /// Takes back a connection. It must have no running statement.
@@ -122,8 +128,8 @@ final class ConnectionPool {
     connection.idleSince = Loop.roughlyNow
     idle[Key(purpose: connection.purpose, tablet: connection.tablet, schemas: connection.schemas), default: []]
       .append(connection)
-    idleCount += 1
-    if idleCount > maximumIdle { closeLongestIdle() }
+    count(connection, 1)
+    if idleCounts.files > maximumIdle || idleCounts.forks > Self.maximumIdleOnForks { closeOne(like: connection) }
   }
 
   /// Closes connections that have been idle for this long.
@@ -142,7 +148,7 @@ final class ConnectionPool {
   func closeAll() async {
     let connections = idle.values.flatMap { $0 }
     idle = [:]
-    idleCount = 0
+    idleCounts = (0, 0)
     await workers.run { for connection in connections { connection.close() } }
   }
 
@@ -152,9 +158,13 @@ final class ConnectionPool {
     Task { await workers.run { HeavyFileWork.run { for connection in connections { connection.close() } } } }
   }
 
-  private func closeLongestIdle() {
-    let oldest = idle.values.compactMap(\.first).min { $0.idleSince < $1.idleSince }
-    closeIdle { $0 === oldest }
+  /// If tablets are visited in turn, the one that has been idle longest is needed next. So chance decides.
+  private func closeOne(like other: TabletConnection) {
+    guard let key = idle.filter({ $0.value.first?.isOnForks == other.isOnForks }).keys.randomElement(),
+      let connection = takeIdle(key)
+    else { return }
+    if idle[key]?.isEmpty == true { idle[key] = nil }
+    close([connection])
   }
 
   private func closeIdle(where isOver: (TabletConnection) -> Bool) {
@@ -170,7 +180,7 @@ final class ConnectionPool {
       let kept = connections.filter { !isOver($0) }
       idle[key] = kept.isEmpty ? nil : kept
     }
-    idleCount -= closing.count
+    for connection in closing { count(connection, -1) }
     close(closing)
   }
 }

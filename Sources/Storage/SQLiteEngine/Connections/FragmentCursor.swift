@@ -72,10 +72,12 @@ final class FragmentCursor: @unchecked Sendable {
         let statement = try bound()
         if try step(statement) {
           guard fragment.resultColumns > 0 else { continue }
+          let start = rows.bytes.count
           statement.appendRow(to: &rows.bytes)
           rows.count += 1
-          if rows.bytes.count >= limitBytes { return rows }
-          continue
+          guard rows.bytes.count >= limitBytes else { continue }
+          guard rows.bytes.count - start > MemoryBudget.maximumRowBytes else { return rows }
+          throw EngineFailure(error: .rowTooLarge(bytes: rows.bytes.count - start))
         }
         try checkSpace()
         if fragment.isWrite {

@@ -38,7 +38,7 @@ struct StatementPlan {
     var lines: [Line] = []
     do throws(SQLiteError) {
       while try query.step() {
-        let text = query.value(3).textValue ?? ""
+        let text = TabletSchema.clustered(planLine: query.value(3).textValue ?? "")
         let words = text.split(separator: " ", maxSplits: 2)
         let source = words.count > 1 && (words[0] == "SCAN" || words[0] == "SEARCH") ? String(words[1]) : nil
         // A plain count(*) names its table instead of the alias.

@@ -480,7 +480,9 @@ struct TabletColumns {
         error: SQLError(.dataCorrupted, "the file of tablet \(tablet) does not contain its table"), tabletID: tablet)
     }
     self.names = names
-    affinities = rows.map { $0[2].textValue.flatMap(Affinity.init) ?? .blob }
+    affinities = rows.map {
+      $0[2] == .text(TabletSchema.heapKeyType) ? .integer : $0[2].textValue.flatMap(Affinity.init) ?? .blob
+    }
     self.key = key
     keyParts = key.sorted { rows[$0][1].integerValue ?? 0 < rows[$1][1].integerValue ?? 0 }
     insertText = Self.insertText(tablet, names[...])

@@ -28,6 +28,8 @@ final class TabletVersion: @unchecked Sendable {
   }
 
   deinit { source.store.release(&saved) }
+
+  var isReadable: Bool { source.isReadable(self) }
 }
 
 /// Reads the pages of a tablet's versions from its database file and its write-ahead log, on any thread.
@@ -119,6 +121,10 @@ final class PageSource: @unchecked Sendable {
       return version
     }
   }
+
+  fileprivate func isReadable(_ version: TabletVersion) -> Bool { state.withLock { _ in !version.isLost } }
+
+  var hasChecksums: Bool { WatchedFiles.pages(of: database).hasChecksums }
 
   func isOf(_ other: WatchedFiles.File) -> Bool { WatchedFiles.isSame(database, other) }
 

@@ -314,13 +314,14 @@ extension TabletFile {
   static func createIndex(
     _ connection: TabletConnection, _ id: TabletID, _ table: TableDefinition, _ definition: IndexDefinition
   ) throws(EngineFailure) -> String? {
-    // If SQLite has refused the table, it refuses the index too.
-    let columns = try? connection.readColumns()
-    let key = columns.map { columns in columns.key.map { columns.names[$0] } } ?? []
+    let former = try FormerTable(connection, id)
     // Files of versions without key tables have an index that is only a name.
-    if !definition.options.isOrdered { try connection.dropIndex(definition.id) }
+    if !definition.options.isOrdered, !former.indexes.contains(definition.id) {
+      try connection.dropIndex(definition.id)
+    }
     try connection.noteLanguageVersion()
-    let statements = TabletSchema.indexStatements(id, table, definition, key: key)
+    let statements = TabletSchema.indexStatements(
+      id, table, definition, key: former.keyInTableOrder, former.layout, except: Set(try connection.names("table")))
     guard let refusal = try connection.attempt(statements + [TabletSchema.trialStatement(id)]) else { return nil }
     try connection.note(refusal.error.message, .index(definition.id))
     return refusal.error.message

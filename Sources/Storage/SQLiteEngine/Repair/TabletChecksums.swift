@@ -13,6 +13,7 @@ final class TabletChecksums: FixedTablets {
   private let engine: SQLiteEngine
   private let snapshot: SnapshotInProgress
   private let thread = WorkerThread(name: "checksums", isBackground: true)
+  private var unchecked: Set<TabletID> = []
 
   init(_ engine: SQLiteEngine, _ snapshot: SnapshotInProgress) {
     self.engine = engine
@@ -22,7 +23,8 @@ final class TabletChecksums: FixedTablets {
   func checksum(of tablet: TabletID) async throws(SQLError) -> TabletChecksum {
     guard snapshot.contains(tablet) else { return .missing }
     do throws(SQLError) {
-      return try await snapshot.with(tablet) { [thread, spill = engine.spill] (fixed) async throws(SQLError) in
+      return try await snapshot.with(tablet) { [self, spill = engine.spill] (fixed) async throws(SQLError) in
+        if engine.isDurable, !fixed.hasPageChecksums { unchecked.insert(tablet) }
         let connection = try await engine.workers.run {
           Result { () throws(EngineFailure) in try fixed.connection(spill) }
         }
@@ -43,6 +45,8 @@ final class TabletChecksums: FixedTablets {
       return .damaged(error.message)
     }
   }
+
+  func lacksPageChecksums(_ tablet: TabletID) -> Bool { unchecked.contains(tablet) }
 
   func close() async {
     await engine.end(snapshot)

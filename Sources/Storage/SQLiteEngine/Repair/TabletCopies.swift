@@ -43,7 +43,7 @@ struct TabletCopies {
       // The earlier commits can still be undone, as after a compaction.
       if let history = engine.history[tablet] { history.changeSchema(at: history.index, .keepsRows) }
     } catch {
-      // The entry has the rows.
+      engine.log?("entry \(entry.index) is applied row by row: \(error.message)")
     }
   }
 

@@ -46,7 +46,7 @@ struct CopiedAlteration: Sendable {
     // Old rows need not satisfy a NOT NULL that is just being added.
     for place in table.columns.indices { table.columns[place].isNotNull = false }
     let content = try maker.content(
-      former.id, table, indexes: former.definition.indexes, generation: 0, index: 0)
+      former.id, table, indexes: former.definition.indexes, .clustered)
     do throws(FileError) {
       for suffix in ["-wal", "-shm"] { try FileSystem.remove(path + suffix) }
       try FileSystem.write(path, content)

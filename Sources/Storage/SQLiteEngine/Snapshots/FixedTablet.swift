@@ -9,16 +9,19 @@ struct FixedTablet: Sendable {
 
   let id: TabletID
   private let version: TabletVersion
-  /// See `SnapshotTablet`.
-  let stamp: String
+  let description: SnapshotTablet
 
-  var sizeBytes: Int { version.pageCount * PageStore.pageBytes }
+  var sizeBytes: Int { description.sizeBytes }
+
+  var hasPageChecksums: Bool { version.source.hasChecksums }
 
   /// No entry may change the tablet meanwhile.
   init(_ id: TabletID, _ sources: PageSource.Maker) throws(EngineFailure) {
     let source = try sources.open(id)
     (self.id, version) = (id, source.version())
-    stamp = "\(sources.directory.versions[id] ?? 0)-\(try source.appliedIndex())"
+    description = SnapshotTablet(
+      id: id, sizeBytes: version.pageCount * PageStore.pageBytes, fileVersion: sources.directory.versions[id] ?? 0,
+      appliedIndex: try source.appliedIndex())
   }
 
   func connection(_ spill: SpillStore) throws(EngineFailure) -> TabletConnection {

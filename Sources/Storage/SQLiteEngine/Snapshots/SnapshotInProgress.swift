@@ -52,7 +52,7 @@ final class SnapshotInProgress {
     async throws(SQLError)
   {
     try await with(id) { (tablet) async throws(SQLError) in
-      guard try await isNeeded(SnapshotTablet(id: id, sizeBytes: tablet.sizeBytes, stamp: tablet.stamp)) else { return }
+      guard try await isNeeded(tablet.description) else { return }
       var part = SnapshotFile.Part(id, length: tablet.sizeBytes)
       while part.offset < part.length {
         let bytes: [UInt8]

@@ -14,7 +14,9 @@ enum ChangeList {
     let former = try FormerTable(connection, id)
     let database = try connection.database()
     let table = TabletSchema.tableName(id)
-    var declarations: [String] = []
+    let rowID = former.key.isEmpty ? [] : [former.rowID].compactMap(\.self)
+    let names = rowID + former.allNames
+    var declarations = rowID
     for name in former.allNames {
       // Keys must be equal, and expressions have the same values, as in the table.
       let column = try connection.checked { () throws(SQLiteError) in try database.column(name, of: table) }
@@ -24,9 +26,9 @@ enum ChangeList {
     try connection.run(
       "CREATE TABLE _kunlog_change (_kunlog_number INTEGER PRIMARY KEY, _kunlog_present, "
         + "\(declarations.joined(separator: ", ")))")
-    let columns = list(former.allNames)
+    let columns = list(names)
     func note(_ row: String, isPresent: Bool) -> String {
-      let values = former.allNames.map { "\(row).\(TabletSchema.quoted($0))" }.joined(separator: ", ")
+      let values = names.map { "\(row).\(TabletSchema.quoted($0))" }.joined(separator: ", ")
       return "INSERT INTO _kunlog_change (_kunlog_present, \(columns)) VALUES (\(isPresent ? 1 : 0), \(values)); END"
     }
     let target = "ON \(TabletSchema.quoted(table)) BEGIN"

@@ -9,11 +9,13 @@ import TabletSQL
 /// Builds the B-trees of new indexes in the tablet's own file, in short transactions between those of the log.
 ///
 /// SQLite sorts the entries of one version of the tablet. Once they are all in their trees, the rows that have changed since
-/// (`ChangeList`) get their entries again. The entry that creates the indexes gives the trees their names.
+/// (`ChangeList`) get their entries again. The entry that creates the indexes gives the trees their names. The file notes
+/// which trees are filled, so a replay of that entry only has to repeat the changes.
 ///
 /// Unchecked: one job at a time uses it, except for `interrupt`.
 final class IndexBuild: ShadowWork, @unchecked Sendable {
   private static let changesPerStep = ShadowBuilder.closeChanges
+  private static let filledTrees = IndexTree.prefix + "_filled"
 
   let table: TableDefinition
   let indexes: [IndexDefinition]
@@ -38,13 +40,50 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
   var isCopied: Bool { filled == trees.count }
   var rows: UInt64 { entries / UInt64(trees.count) }
 
-  /// - Parameter start: the tablet when its `ChangeList` and the empty trees were created.
+  /// - Parameter start: the tablet right after `createTrees`; nil: they are filled.
   init(
-    _ trees: [IndexTree], _ start: FixedTablet, _ former: FormerTable, table: TableDefinition,
+    _ id: TabletID, _ trees: [IndexTree], _ start: FixedTablet?, _ former: FormerTable, table: TableDefinition,
     indexes: [IndexDefinition], path: String, spill: SpillStore
   ) {
-    (self.trees, self.start, self.former, id) = (trees, start, former, start.id)
+    (self.trees, self.start, self.former, self.id) = (trees, start, former, id)
     (self.table, self.indexes, self.path, self.spill) = (table, indexes, path, spill)
+    filled = start == nil ? trees.count : 0
+  }
+
+  /// Whether a tablet gets this definition by new trees alone.
+  static func suffices(_ id: TabletID, _ former: FormerTable, _ table: TableDefinition, _ indexes: [IndexDefinition])
+    -> Bool
+  {
+    let conversion = RowConversion(former, table, indexes)
+    return former.key == conversion.key && conversion.conversions.isEmpty
+      && former.columns == TabletSchema.columnNames(table)
+      && (table.definitionIndex == former.definitionIndex
+        || former.text == TabletSchema.tableStatement(id, table, indexes: indexes, former.layout))
+  }
+
+  /// Call it in the transaction that creates the `ChangeList`.
+  static func createTrees(_ trees: [IndexTree], _ connection: TabletConnection) throws(EngineFailure) {
+    guard !trees.isEmpty else { return }
+    try connection.execute(trees.map { $0.creation(as: $0.name) } + ["CREATE TABLE \(filledTrees) (name, form)"])
+  }
+
+  /// The build that another process has left in the file, if it has filled trees of these indexes. Blocks.
+  static func resumed(
+    _ id: TabletID, table: TableDefinition, indexes: [IndexDefinition], path: String, spill: SpillStore
+  ) throws(EngineFailure) -> IndexBuild? {
+    let connection = try TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false)
+    defer { connection.close() }
+    guard try connection.objectNames().contains(filledTrees) else { return nil }
+    let former = try FormerTable(connection, id)
+    var filled = try connection.rows("SELECT name, form FROM \(filledTrees)")
+    let trees = try IndexTree.plan(table, indexes, former, connection).compactMap { planned -> IndexTree? in
+      guard let place = filled.firstIndex(where: { $0[1] == .text(planned.form) }) else { return nil }
+      var tree = planned
+      tree.name = filled.remove(at: place)[0].textValue ?? ""
+      return tree
+    }
+    return trees.isEmpty
+      ? nil : IndexBuild(id, trees, nil, former, table: table, indexes: indexes, path: path, spill: spill)
   }
 
   private var name: String { TabletSchema.quoted(TabletSchema.tableName(id)) }
@@ -57,8 +96,8 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
     writer = try TabletConnection(path: path, tablet: id, purpose: .applier)
     try writer?.run("PRAGMA cache_size = -16384")
     let connection = try start.take()?.connection(spill)
-    // SQLite sorts within this memory.
-    try connection?.run("PRAGMA cache_size = -32768")
+    // SQLite sorts runs of this size as linked lists, so larger ones are slower.
+    try connection?.run("PRAGMA cache_size = -4096")
     reader.withLock { $0 = connection }
   }
 
@@ -97,7 +136,14 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
   func step(rows limit: Int) throws(EngineFailure) -> Int {
     guard let writer else { throw EngineFailure(error: SQLError(.internalError, "the index's build has ended")) }
     guard !isCopied else { return try repeatChanges(writer) }
-    try write(writer) { () throws(EngineFailure) in try addBatch(to: trees[filled], writer) }
+    let tree = trees[filled]
+    try write(writer) { () throws(EngineFailure) in
+      try addBatch(to: tree, writer)
+      guard batch.isLast else { return }
+      try writer.execute([
+        "INSERT INTO \(Self.filledTrees) VALUES ('\(tree.name)', \(TabletSchema.literal(.text(tree.form))))"
+      ])
+    }
     entries += UInt64(batch.count)
     if batch.isLast { (filled, sorted) = (filled + 1, nil) }
     if isCopied { closeReader() }
@@ -106,22 +152,25 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
   }
 
   private func addBatch(to tree: IndexTree, _ writer: TabletConnection) throws(EngineFailure) {
-    let insert = try writer.prepare(tree.insertion)
+    let many = tree.isUnique ? 1 : BulkInsert.rowCount
+    let (insertOne, insertMany) = (try writer.prepare(tree.insertion()), try writer.prepare(tree.insertion(rows: many)))
     let count = tree.isUnique ? try writer.prepare(tree.keyCount) : nil
-    defer { for statement in [insert, count] { statement?.release() } }
-    let isDistinct = try batch.bytes.withUnsafeBytes { bytes in
+    defer { for statement in [insertOne, insertMany, count] { statement?.release() } }
+    let isDistinct = try batch.bytes.withUnsafeBytes { [rowCount = batch.count] bytes in
       Result { () throws(EngineFailure) in
         try writer.checked { () throws(SQLiteError) in
-          var offset = 0
-          while offset < bytes.count {
+          var (offset, left) = (0, rowCount)
+          while left > 0 {
             if let count {
               _ = count.lend(bytes, at: offset, to: 1..<tree.keyColumns + 1)
               guard try count.step(), count.value(0) == .integer(0) else { return false }
               count.reset()
             }
-            offset = insert.lend(bytes, at: offset, to: 1..<tree.columns.count + 1) ?? bytes.count
+            let (insert, rows) = left >= many ? (insertMany, many) : (insertOne, 1)
+            offset = insert.lend(bytes, at: offset, to: 1..<rows * tree.columns.count + 1) ?? bytes.count
             _ = try insert.step()
             insert.reset()
+            left -= rows
           }
           return true
         }
@@ -152,17 +201,17 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
     guard count > 0 else { return 0 }
     let end = repeated + Int64(count)
     let changes = "_kunlog_change WHERE _kunlog_number > ?1 AND _kunlog_number <= ?2"
-    let key = former.keyNames.map(TabletSchema.quoted).joined(separator: ", ")
+    let key = ChangeList.list(former.keyNames)
     let (database, range) = (try writer.database(), [StoredValue.integer(repeated), .integer(end)])
     var isDistinct = true
     try write(writer) { () throws(EngineFailure) in
       try writer.checked { () throws(SQLiteError) in
         for tree in trees {
-          let old = try database.query(tree.entries(of: "\(changes) AND _kunlog_present"), range)
+          let old = try database.query(tree.entries("\(changes) AND _kunlog_present"), range)
           let new = try database.query(
-            tree.entries(of: "\(name) WHERE (\(key)) IN (SELECT \(key) FROM \(changes))"), range)
+            tree.entries("\(name) WHERE (\(key)) IN (SELECT \(key) FROM \(changes))"), range)
           for entry in old + new { try database.run(tree.deletion, entry) }
-          for entry in new { try database.run(tree.insertion, entry) }
+          for entry in new { try database.run(tree.insertion(), entry) }
           if tree.isUnique { suspects += new.map { (tree, $0) } }
         }
         for (tree, entry) in exchange(&suspects, with: []) {
@@ -180,7 +229,7 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
   // MARK: The end
 
   func serves(_ recorded: [IndexDefinition], of recordedTable: TableDefinition) -> Bool {
-    let forms = recorded.flatMap { IndexTree.forms(id, recordedTable, $0) }.map(\.form)
+    let forms = recorded.flatMap { IndexTree.targets(id, recordedTable, $0, former) }.map(\.form)
     return TabletSchema.columnNames(recordedTable) == former.columns && trees.contains { forms.contains($0.form) }
   }
 
@@ -201,11 +250,15 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
     let present = try connection.objectNames()
     var (unused, statements) = (trees, [String]())
     for index in recorded {
-      for (tree, form) in IndexTree.forms(id, recordedTable, index) where !present.contains(tree.name) {
-        guard let place = unused.firstIndex(where: { $0.form == form }) else { continue }
+      let targets = IndexTree.targets(id, recordedTable, index, former).filter { !present.contains($0.name) }
+      // With its own tree, a GIN index counts as complete.
+      guard targets.allSatisfy({ target in unused.contains { $0.form == target.form } }) else { continue }
+      for target in targets {
+        guard let place = unused.firstIndex(where: { $0.form == target.form }) else { continue }
+        let (type, table) = target.keyTable == nil ? ("index", TabletSchema.tableName(id)) : ("table", target.name)
         statements.append(
-          "UPDATE main.sqlite_schema SET type = 'index', name = '\(tree.name)', tbl_name = '\(TabletSchema.tableName(id))', "
-            + "sql = \(TabletSchema.literal(.text(tree.text))) WHERE name = '\(unused.remove(at: place).name)'")
+          "UPDATE main.sqlite_schema SET type = '\(type)', name = '\(target.name)', tbl_name = '\(table)', "
+            + "sql = \(TabletSchema.literal(.text(target.text))) WHERE name = '\(unused.remove(at: place).name)'")
       }
     }
     let version = (try connection.integer("PRAGMA main.schema_version") ?? 0) + 1

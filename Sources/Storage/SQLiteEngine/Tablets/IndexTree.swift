@@ -5,90 +5,103 @@ import SQLite
 import StorageEngine
 import TabletSQL
 
-/// The B-tree of an index while it is built: a table WITHOUT ROWID, whose records are those of the index.
+/// A B-tree of an index while it is built: a table WITHOUT ROWID, with the records of SQLite's index or of a `KeyTable`.
 ///
 /// Such a table takes no NULL in its key. So it is written through an imposter (sqlite.org/imposter.html), as SQLite's RBU
 /// extension does. That is a test interface, which `plan` tries first.
 struct IndexTree: Sendable {
-  struct Column: Sendable {
-    /// As SQL over the table's columns.
-    let value: String
-    let collation: String
-    let direction: String
+  /// What the tree becomes in SQLite's schema.
+  struct Target: Sendable {
+    let name: String
+    let text: String
+    let keyTable: KeyTable?
+    /// Tells it from other trees, without its name. A planned index may get another id.
+    let form: String
   }
 
   static let prefix = "_kunlog_tree"
 
-  let name: String
-  /// The index's text without its name. A planned index may get another id.
+  var name = prefix
   let form: String
-  /// The index's own, and those that identify a row.
-  let columns: [Column]
+  /// The declarations and directions of the index's own columns, and of those that identify a row.
+  let columns: [(declaration: String, direction: String)]
   let keyColumns: Int
   let isUnique: Bool
-  private let condition: String?
+  /// The query for the entries of some rows. It takes what follows FROM, with a WHERE clause.
+  let entries: @Sendable (_ rows: String) -> String
 
-  /// The trees that a tablet lacks for these indexes; empty if its rows must change too, or SQLite cannot build them this way.
+  /// The trees that a tablet lacks for these indexes. Throws if SQLite cannot build them this way.
   static func plan(
     _ table: TableDefinition, _ indexes: [IndexDefinition], _ former: FormerTable, _ connection: TabletConnection
   ) throws(EngineFailure) -> [IndexTree] {
-    let (id, conversion) = (connection.tablet, RowConversion(former, table, indexes))
-    let statement = TabletSchema.tableStatement(id, table, indexes: indexes)
-    let stored = try connection.rows("SELECT sql FROM main.sqlite_schema WHERE name = '\(TabletSchema.tableName(id))'")
-    guard former.key == conversion.key, conversion.conversions.isEmpty,
-      former.columns == TabletSchema.columnNames(table),
-      table.definitionIndex == former.definitionIndex || stored == [[.text(statement)]]
-    else { return [] }
-    let present = try connection.objectNames()
-    do throws(EngineFailure) {
-      let trial = try TabletConnection(path: nil, tablet: id, purpose: .applier)
-      defer { trial.close() }
-      try trial.run(statement)
-      var trees: [IndexTree] = []
-      for index in indexes where index.options.isOrdered {
-        for (tree, form) in forms(id, table, index) where !present.contains(tree.name) {
-          trees.append(try IndexTree(name: "\(prefix)\(trees.count + 1)", tree, form: form, of: index, table, trial))
-        }
+    let (id, present) = (connection.tablet, try connection.objectNames())
+    let trial = try TabletConnection(path: nil, tablet: id, purpose: .applier)
+    defer { trial.close() }
+    try trial.run(former.text)
+    var trees: [IndexTree] = []
+    for index in indexes {
+      for target in targets(id, table, index, former) where !present.contains(target.name) {
+        var tree =
+          if let keyTable = target.keyTable {
+            IndexTree(keyTable, form: target.form, table, key: former.keyInTableOrder)
+          } else {
+            try IndexTree(target, of: index, table, former, trial)
+          }
+        tree.name += "\(trees.count + 1)"
+        try trial.run(tree.creation(as: tree.name))
+        try tree.declareImposter(on: trial)
+        try trial.run("INSERT INTO \(tree.imposter) DEFAULT VALUES")
+        trees.append(tree)
       }
-      return trees
-    } catch {
-      return []
     }
+    return trees
   }
 
-  static func forms(_ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition)
-    -> [(tree: TabletSchema.Tree, form: String)]
+  static func targets(_ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition, _ former: FormerTable)
+    -> [Target]
   {
     var nameless = index
     nameless.id = ObjectID(rawValue: 0)
-    return Array(zip(TabletSchema.trees(id, table, index), TabletSchema.trees(id, table, nameless).map(\.text)))
+    let (trees, key) = (
+      [index, nameless].map { TabletSchema.trees(id, table, $0, former.layout) }, former.keyInTableOrder
+    )
+    return zip(trees[0], trees[1]).map { Target(name: $0.name, text: $0.text, keyTable: nil, form: $1.text) }
+      + KeyTable.tables(of: index, in: table).map {
+        Target(name: $0.name, text: $0.text(table, key: key), keyTable: $0, form: $0.entries(of: "", key: key))
+      }
+  }
+
+  private init(_ keyTable: KeyTable, form: String, _ table: TableDefinition, key: [String]) {
+    columns = keyTable.columnTypes(table, key: key).map { ($0, "ASC") }
+    (self.form, keyColumns, isUnique) = (form, 1, false)
+    entries = { keyTable.entries(of: $0, key: key) }
   }
 
   /// - Parameter trial: has the empty table, on which SQLite tells what the index's records hold.
   private init(
-    name: String, _ tree: TabletSchema.Tree, form: String, of index: IndexDefinition, _ table: TableDefinition,
+    _ target: Target, of index: IndexDefinition, _ table: TableDefinition, _ former: FormerTable,
     _ trial: TabletConnection
   ) throws(EngineFailure) {
-    try trial.run(tree.creation)
-    let described = try trial.rows("SELECT name, coll, \"desc\" FROM pragma_index_xinfo('\(tree.name)') ORDER BY seqno")
-    columns = described.enumerated().map { place, row in
-      let value =
-        index.parts.indices.contains(place)
-        ? TabletSchema.keyText(index.parts[place], table)
-        : TabletSchema.quoted(row[0].textValue ?? TabletSchema.hiddenKeyColumn)
-      return Column(
-        value: value, collation: TabletSchema.quoted(row[1].textValue ?? "BINARY"),
-        direction: row[2] == .integer(0) ? "ASC" : "DESC")
+    try trial.run(target.text)
+    let described = try trial.rows(
+      "SELECT name, coll, \"desc\" FROM pragma_index_xinfo('\(target.name)') ORDER BY seqno")
+    var values = index.parts.map { TabletSchema.keyText($0, table) }
+    for row in described.dropFirst(values.count) {
+      guard let name = row[0].textValue ?? former.rowID else {
+        throw EngineFailure(error: SQLError(.featureNotSupported, "a column hides the row id"))
+      }
+      values.append(TabletSchema.quoted(name))
     }
-    (self.name, self.form, keyColumns) = (name, form, index.parts.count)
-    (isUnique, condition) = (tree.text.hasPrefix("CREATE UNIQUE"), index.options.condition?.storageExpression)
-    try trial.run(creation(as: name))
-    try declareImposter(on: trial)
-    try trial.run("INSERT INTO \(imposter) DEFAULT VALUES")
+    columns = described.map {
+      ("COLLATE " + TabletSchema.quoted($0[1].textValue ?? "BINARY"), $0[2] == .integer(0) ? "ASC" : "DESC")
+    }
+    (form, keyColumns, isUnique) = (target.form, index.parts.count, target.text.hasPrefix("CREATE UNIQUE"))
+    let condition = index.options.isOrdered ? index.options.condition?.storageExpression ?? "1" : "NULL"
+    entries = { [values] in "SELECT \(values.joined(separator: ", ")) FROM \($0) AND (\(condition))" }
   }
 
   func creation(as name: String) -> String {
-    let declared = columns.enumerated().map { "c\($0 + 1) COLLATE \($1.collation)" }
+    let declared = columns.enumerated().map { "c\($0 + 1) \($1.declaration)" }
     let key = columns.enumerated().map { "c\($0 + 1) \($1.direction)" }
     return
       "CREATE TABLE \(name) (\(declared.joined(separator: ", ")), PRIMARY KEY (\(key.joined(separator: ", ")))) WITHOUT ROWID"
@@ -109,18 +122,18 @@ struct IndexTree: Sendable {
 
   // MARK: Statements
 
-  /// - Parameter rows: what follows FROM, with a WHERE clause.
-  func entries(of rows: String) -> String {
-    "SELECT \(columns.map(\.value).joined(separator: ", ")) FROM \(rows)" + (condition.map { " AND (\($0))" } ?? "")
-  }
-
   func sortedEntries(of table: String) -> String {
-    let order = columns.enumerated().map { "\($0 + 1) COLLATE \($1.collation) \($1.direction)" }
-    return entries(of: "\(table) NOT INDEXED WHERE 1") + " ORDER BY \(order.joined(separator: ", "))"
+    let order = columns.enumerated().map { place, column in
+      let collation = column.declaration.firstRange(of: "COLLATE ").map { column.declaration[$0.lowerBound...] }
+      return "\(place + 1) \(collation ?? "") \(column.direction)"
+    }
+    return entries("\(table) NOT INDEXED WHERE 1") + " ORDER BY \(order.joined(separator: ", "))"
   }
 
-  var insertion: String {
-    "INSERT INTO \(imposter) VALUES (\(columns.indices.map { "?\($0 + 1)" }.joined(separator: ", ")))"
+  func insertion(rows: Int = 1) -> String {
+    let row = "(\(Array(repeating: "?", count: columns.count).joined(separator: ", ")))"
+    // OR FAIL needs no statement journal.
+    return "INSERT OR FAIL INTO \(imposter) VALUES \(Array(repeating: row, count: rows).joined(separator: ", "))"
   }
 
   var deletion: String { "DELETE FROM \(imposter) WHERE \(match(columns.count, by: "IS"))" }

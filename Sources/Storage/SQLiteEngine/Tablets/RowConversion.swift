@@ -22,6 +22,9 @@ struct RowConversion {
     conversions = table.conversions.filter { $0.recordIndex > former.definitionIndex }
   }
 
+  /// A heap stays one.
+  var layout: TabletSchema.Layout { former.layout == .clustered || key.isEmpty ? .clustered : .heap(key: key) }
+
   private var keepsHidden: Bool { former.key.isEmpty && key.isEmpty }
 
   /// Numbers of the columns that are not dropped.
@@ -97,8 +100,21 @@ struct FormerTable: Equatable {
   var key: [Int] = []
   var indexes: Set<ObjectID> = []
   var definitionIndex: UInt64 = 0
+  /// Its CREATE TABLE.
+  let text: String
+
+  var layout: TabletSchema.Layout { key.isEmpty || text.hasSuffix("WITHOUT ROWID") ? .clustered : .heap(key: key) }
+
+  /// The name of the row id by which SQLite's indexes refer to a row; nil if they have the key, or a column has that name.
+  var rowID: String? {
+    guard !key.isEmpty else { return TabletSchema.hiddenKeyColumn }
+    return layout == .clustered || columns.contains { $0.lowercased() == "_rowid_" } ? nil : "_rowid_"
+  }
 
   init(_ connection: TabletConnection, _ id: TabletID) throws(EngineFailure) {
+    text =
+      try connection.rows("SELECT sql FROM main.sqlite_schema WHERE name = '\(TabletSchema.tableName(id))'")
+      .first?[0].textValue ?? ""
     if try connection.hasDefinitionIndex() {
       definitionIndex = UInt64(try connection.integer("SELECT definition_index FROM main._kunlog_tablet") ?? 0)
     }
@@ -116,6 +132,9 @@ struct FormerTable: Equatable {
 
   /// The columns by which rows are found.
   var keyNames: [String] { key.isEmpty ? [TabletSchema.hiddenKeyColumn] : key.map { columns[$0 - 1] } }
+
+  /// See `TabletSchema.keyColumns`.
+  var keyInTableOrder: [String] { key.isEmpty ? keyNames : key.sorted().map { columns[$0 - 1] } }
 
   /// All columns, with a hidden key.
   var allNames: [String] { (key.isEmpty ? [TabletSchema.hiddenKeyColumn] : []) + columns }

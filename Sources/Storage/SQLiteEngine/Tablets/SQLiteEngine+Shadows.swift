@@ -28,22 +28,30 @@ extension SQLiteEngine {
     }
     await abandonShadow(of: id)
     let mayBuildInPlace = isDurable && !compacts
-    let (former, trees) = try await alter(id, at: index) { (connection) throws(EngineFailure) in
+    let (former, planned) = try await alter(id, at: index) { (connection) throws(EngineFailure) in
       let former = try ChangeList.create(connection)
-      let trees = mayBuildInPlace ? try IndexTree.plan(table, indexes, former, connection) : []
-      for tree in trees { try connection.run(tree.creation(as: tree.name)) }
-      return (former, trees)
+      let isInPlace = mayBuildInPlace && IndexBuild.suffices(id, former, table, indexes)
+      let planned = Result { () throws(EngineFailure) in
+        isInPlace ? try IndexTree.plan(table, indexes, former, connection) : []
+      }
+      try IndexBuild.createTrees((try? planned.get()) ?? [], connection)
+      return (former, planned)
     }
+    if case .failure(let failure) = planned { log?("tablet \(id) is copied for an index: \(failure.error.message)") }
     notingChanges.insert(id)
-    let (path, next) = (directory.tabletPath(id), directory.nextPath(id))
+    let (path, next, isDurable) = (directory.tabletPath(id), directory.nextPath(id), isDurable)
     let prepared = try await work { [sources = history.sources, spill] () throws(EngineFailure) -> any ShadowWork in
-      guard !trees.isEmpty else {
-        return ShadowFile(id: id, former, table: table, indexes: indexes, path: next, presentPath: path)
+      guard let trees = try? planned.get(), !trees.isEmpty else {
+        return ShadowFile(
+          id: id, former, table: table, indexes: indexes, path: next, presentPath: path, allowsHeap: isDurable)
       }
       return IndexBuild(
-        trees, try FixedTablet(id, sources), former, table: table, indexes: indexes, path: path, spill: spill)
+        id, trees, try FixedTablet(id, sources), former, table: table, indexes: indexes, path: path, spill: spill)
     }
-    shadows[id] = ShadowBuilder(prepared, maker, compacts: compacts)
+    shadows[id] = ShadowBuilder(prepared, maker, compacts: compacts) { [self] in
+      checkpoints?.changed.insert(id)
+      await takeCheckpoint?()
+    }
   }
 
   func endShadow(of id: TabletID, at index: UInt64) async throws(SQLError) {
@@ -59,6 +67,22 @@ extension SQLiteEngine {
   /// Completes the tablet's build if it is for one of these indexes. nil: there are no complete trees.
   func takeIndexBuild(of id: TabletID, for indexes: [IndexDefinition], _ table: TableDefinition) async -> IndexBuild? {
     let added = indexes.filter { tablets[id]?.indexes.contains($0.id) == false || !$0.languages(in: table).isEmpty }
+    if shadows[id] == nil, notingChanges.contains(id) {
+      let resumed = await workers.run { [path = directory.tabletPath(id), maker, spill] in
+        Result { () throws(EngineFailure) -> IndexBuild? in
+          let build = try IndexBuild.resumed(id, table: table, indexes: added, path: path, spill: spill)
+          guard let build, build.serves(added, of: table) else { return nil }
+          defer { build.remove() }
+          try build.open(maker)
+          try build.complete()
+          return build
+        }
+      }
+      if case .failure(let failure) = resumed {
+        log?("an index of tablet \(id) is built anew: \(failure.error.message)")
+      }
+      return try? resumed.get()
+    }
     guard let build = shadows[id]?.work as? IndexBuild, build.serves(added, of: table),
       let builder = shadows.removeValue(forKey: id)
     else { return nil }

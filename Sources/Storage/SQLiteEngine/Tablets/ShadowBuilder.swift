@@ -50,9 +50,12 @@ final class ShadowBuilder {
   private(set) var state = TabletShadow()
   var isPaused = false
   private var task: Task<Void, Never>?
+  private let sync: @LoopActor () async -> Void
+  private var isSyncing = false
 
-  init(_ work: any ShadowWork, _ maker: TabletMaker, compacts: Bool) {
-    (self.work, self.maker, self.compacts) = (work, maker, compacts)
+  /// - Parameter sync: makes the tablet's file durable.
+  init(_ work: any ShadowWork, _ maker: TabletMaker, compacts: Bool, sync: @escaping @LoopActor () async -> Void) {
+    (self.work, self.maker, self.compacts, self.sync) = (work, maker, compacts, sync)
     writing = work is IndexBuild ? SerialGate() : nil
     let file = work as? ShadowFile
     worker = WorkerThread(
@@ -93,10 +96,11 @@ final class ShadowBuilder {
       while try await job({ [work] () throws(EngineFailure) in try work.buildIndex() }) {
         try await rest(since: Loop.now)
       }
+      if work is IndexBuild { syncTrees() }
       while true {
         guard try await step(rows: 0).changes < Self.closeChanges else { continue }
-        state.isReady = true
-        try await loopSleep(milliseconds: Self.followMilliseconds)
+        state.isReady = !isSyncing
+        try await loopSleep(milliseconds: isSyncing ? 10 : Self.followMilliseconds)
       }
     } catch let failure as EngineFailure {
       state.failure = failure.error
@@ -105,8 +109,17 @@ final class ShadowBuilder {
     }
   }
 
+  /// Otherwise a start would have to build them again. The checkpoint may wait for the entry that stops this task.
+  private func syncTrees() {
+    isSyncing = true
+    LoopActor.start {
+      await self.sync()
+      self.isSyncing = false
+    }
+  }
+
   private func copy() async throws {
-    var limit = 1000
+    var limit = 64
     var isCopied = false
     while !isCopied {
       while isPaused { try await loopSleep(milliseconds: Self.followMilliseconds) }
@@ -116,8 +129,8 @@ final class ShadowBuilder {
       state.rows = rows
       isCopied = isLast
       let taken = max(1, Loop.now - begun)
-      let wanted = Double(limit) * min(2, max(0.5, Double(Self.pieceNanoseconds) / Double(taken)))
-      limit = min(50_000, max(200, Int(wanted)))
+      let wanted = Double(limit) * min(4, max(0.25, Double(Self.pieceNanoseconds) / Double(taken)))
+      limit = min(50_000, max(4, Int(wanted)))
       try await rest(since: begun)
     }
   }

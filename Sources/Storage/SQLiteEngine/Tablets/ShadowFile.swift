@@ -26,6 +26,7 @@ final class ShadowFile: ShadowWork, @unchecked Sendable {
   private let presentPath: String
   let former: FormerTable
   private let conversion: RowConversion
+  private let layout: TabletSchema.Layout
   private var connection: TabletConnection?
   /// The key of the last row that was copied; nil: none yet, or all.
   private var position: [StoredValue]?
@@ -37,9 +38,10 @@ final class ShadowFile: ShadowWork, @unchecked Sendable {
 
   private static let cacheKilobytes = 16 << 10
 
+  /// Blocks.
   init(
     id: TabletID, _ former: FormerTable, table: TableDefinition, indexes: [IndexDefinition], path: String,
-    presentPath: String
+    presentPath: String, allowsHeap: Bool
   ) {
     self.id = id
     self.former = former
@@ -48,6 +50,8 @@ final class ShadowFile: ShadowWork, @unchecked Sendable {
     self.path = path
     self.presentPath = presentPath
     conversion = RowConversion(former, table, indexes)
+    let needsHeap = TabletFile.occupancy(presentPath, id, heapBar: allowsHeap ? .lowered : nil)?.needsHeap == true
+    layout = needsHeap && !conversion.key.isEmpty ? .heap(key: conversion.key) : conversion.layout
   }
 
   private var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
@@ -63,7 +67,7 @@ final class ShadowFile: ShadowWork, @unchecked Sendable {
       throw EngineFailure(error: SQLError(.featureNotSupported, "the table cannot be copied"), tabletID: id)
     }
     let keyIndex = indexes.filter { $0.isRowKey }
-    let content = try maker.content(id, table, indexes: keyIndex, generation: 0, index: 0)
+    let content = try maker.content(id, table, indexes: keyIndex, layout)
     do throws(FileError) {
       for suffix in ["", "-wal", "-shm"] { try FileSystem.remove(path + suffix) }
       try FileSystem.write(path, content)
@@ -152,7 +156,7 @@ final class ShadowFile: ShadowWork, @unchecked Sendable {
   func buildIndex() throws(EngineFailure) -> Bool {
     guard builtIndexes < secondary.count else { return false }
     let key = TabletSchema.keyColumns(table, indexes: indexes)
-    for statement in TabletSchema.indexStatements(id, table, secondary[builtIndexes], key: key) {
+    for statement in TabletSchema.indexStatements(id, table, secondary[builtIndexes], key: key, layout) {
       try open().run(statement)
     }
     builtIndexes += 1
@@ -213,7 +217,8 @@ final class ShadowFile: ShadowWork, @unchecked Sendable {
       // Nobody else has the file open, so SQLite reads the new names when it is opened again.
       try connection.run("PRAGMA writable_schema = ON")
       for (planned, index) in renamed {
-        for (old, new) in zip(TabletSchema.trees(id, table, planned), TabletSchema.trees(id, table, index)) {
+        let trees = [planned, index].map { TabletSchema.trees(id, table, $0, layout) }
+        for (old, new) in zip(trees[0], trees[1]) {
           try connection.run(
             "UPDATE main.sqlite_schema SET name = '\(new.name)~', sql = \(TabletSchema.literal(.text(new.text))) "
               + "WHERE type = 'index' AND name = '\(old.name)'")

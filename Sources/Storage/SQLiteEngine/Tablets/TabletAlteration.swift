@@ -61,7 +61,7 @@ struct TabletAlteration {
     try connection.noteLanguageVersion()
     // The other indexes are created at the end.
     let kept = indexes.filter { $0.isRowKey || !isRewritten && former.indexes.contains($0.id) }
-    let trees = kept.flatMap { TabletSchema.trees(id, table, $0) }
+    let trees = kept.flatMap { TabletSchema.trees(id, table, $0, conversion.layout) }
     // Triggers name columns, so they are created again.
     var statements = try connection.names("trigger").map {
       "DROP TRIGGER main.\(TabletSchema.quoted($0))"
@@ -72,7 +72,7 @@ struct TabletAlteration {
       }
       statements += rewrite(conversion)
     } else {
-      statements += try relabel(trees, connection) + triggers(kept)
+      statements += try relabel(trees, conversion.layout, connection) + triggers(kept)
     }
     statements += trees.map(\.creation)
     var refusals: [TabletPart: String] = [:]
@@ -98,12 +98,14 @@ struct TabletAlteration {
 
   // MARK: The text alone
 
-  private func relabel(_ trees: [TabletSchema.Tree], _ connection: TabletConnection) throws(EngineFailure) -> [String] {
+  private func relabel(_ trees: [TabletSchema.Tree], _ layout: TabletSchema.Layout, _ connection: TabletConnection)
+    throws(EngineFailure) -> [String]
+  {
     // Leave room: the trial that runs before increments the schema version too.
     let version = (try connection.integer("PRAGMA main.schema_version") ?? 0) + 16
     var statements = ["PRAGMA writable_schema = ON"]
-    statements.append(
-      replacement("table", TabletSchema.tableName(id), TabletSchema.tableStatement(id, table, indexes: indexes)))
+    let text = TabletSchema.tableStatement(id, table, indexes: indexes, layout)
+    statements.append(replacement("table", TabletSchema.tableName(id), text))
     statements += trees.map { replacement("index", $0.name, $0.text) }
     return statements + ["PRAGMA main.schema_version = \(version)", "PRAGMA writable_schema = RESET"]
   }
@@ -120,7 +122,7 @@ struct TabletAlteration {
   // MARK: The rows too
 
   private func rewrite(_ conversion: RowConversion) -> [String] {
-    let create = TabletSchema.tableStatement(id, table, indexes: indexes)
+    let create = TabletSchema.tableStatement(id, table, indexes: indexes, conversion.layout)
       .replacing("CREATE TABLE ", with: "CREATE TABLE main.", maxReplacements: 1)
     let former = conversion.former
     guard !former.columns.isEmpty else { return [create] }

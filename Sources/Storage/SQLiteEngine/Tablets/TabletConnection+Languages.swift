@@ -35,8 +35,9 @@ extension TabletConnection {
       let stored = try rows("SELECT coll FROM pragma_index_xinfo('\(name)', 'main') WHERE key ORDER BY seqno").map {
         $0[0].textValue.flatMap { $0.hasPrefix(SQLType.localeCollationPrefix) ? $0 : nil }
       }
-      let wanted = indexes.first { TabletSchema.sortedName($0.id) == name }?.languages(in: table)
-      if stored != wanted?.map({ $0?.sqliteLanguageName }) { try run("DROP INDEX main.\(TabletSchema.quoted(name))") }
+      let wanted = indexes.first { TabletSchema.sortedName($0.id) == name }?.languages(in: table) ?? []
+      guard wanted.isEmpty || !stored.starts(with: wanted.map { $0?.sqliteLanguageName }) else { continue }
+      try run("DROP INDEX main.\(TabletSchema.quoted(name))")
     }
   }
 

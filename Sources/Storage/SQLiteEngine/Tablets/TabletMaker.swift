@@ -31,7 +31,7 @@ final class TabletMaker: Sendable {
   func create(
     _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition], generation: UInt64, index: UInt64
   ) throws(EngineFailure) -> TabletSummary {
-    let (summary, content) = try made(id, table, indexes: indexes, generation: generation, index: index)
+    let (summary, content) = try made(id, table, indexes: indexes, .clustered, generation: generation, index: index)
     do throws(FileError) { try directory.writeTablet(id, content) } catch {
       throw EngineFailure(error: SQLError(error), tabletID: id)
     }
@@ -39,16 +39,17 @@ final class TabletMaker: Sendable {
   }
 
   /// The content of such a file. Throws if SQLite refuses the definition.
-  func content(
-    _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition], generation: UInt64, index: UInt64
-  ) throws(EngineFailure) -> [UInt8] {
-    let (summary, content) = try made(id, table, indexes: indexes, generation: generation, index: index)
+  func content(_ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition], _ layout: TabletSchema.Layout)
+    throws(EngineFailure) -> [UInt8]
+  {
+    let (summary, content) = try made(id, table, indexes: indexes, layout, generation: 0, index: 0)
     guard let reason = summary.refusals.values.sorted().first else { return content }
     throw EngineFailure(error: SQLError(.featureNotSupported, reason), tabletID: id)
   }
 
   private func made(
-    _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition], generation: UInt64, index: UInt64
+    _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition], _ layout: TabletSchema.Layout,
+    generation: UInt64, index: UInt64
   ) throws(EngineFailure) -> (TabletSummary, [UInt8]) {
     let made: Result<(TabletSummary, [UInt8]), EngineFailure> = kept.withLock { kept in
       do throws(EngineFailure) {
@@ -59,7 +60,7 @@ final class TabletMaker: Sendable {
           }
         // If this fails, the connection is not reused.
         kept = nil
-        let made = try make(connection, id, table, indexes: indexes, generation: generation, index: index)
+        let made = try make(connection, id, table, indexes: indexes, layout, generation: generation, index: index)
         kept = (connection, hasChecksums)
         return .success(made)
       } catch {
@@ -79,7 +80,7 @@ final class TabletMaker: Sendable {
   /// Makes the tablet on the connection, copies the file's content, and rolls back.
   private func make(
     _ connection: TabletConnection, _ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition],
-    generation: UInt64, index: UInt64
+    _ layout: TabletSchema.Layout, generation: UInt64, index: UInt64
   ) throws(EngineFailure) -> (TabletSummary, [UInt8]) {
     try connection.run("BEGIN IMMEDIATE")
     try connection.run(
@@ -93,7 +94,7 @@ final class TabletMaker: Sendable {
       Int64(table.definitionIndex))
     try connection.noteLanguageVersion()
     if hasOverlays { try connection.run(ForkOverlay.creation) }
-    var statements = TabletSchema.createStatements(id, table, indexes: indexes)
+    var statements = TabletSchema.createStatements(id, table, indexes: indexes, layout)
     statements.append(TabletSchema.trialStatement(id))
     var refusals: [TabletPart: String] = [:]
     if let refusal = try connection.attempt(statements) {

@@ -57,7 +57,8 @@ struct BulkLoad: Sendable {
       given.append(name)
       return .parameter(affinity)
     }
-    guard !given.isEmpty, given.count == fragment.parameterColumns, fragment.parameterRows <= fragment.parameters.count,
+    guard fragment.parameters.count <= MemoryBudget.maximumRowBytes, !given.isEmpty,
+      given.count == fragment.parameterColumns, fragment.parameterRows <= fragment.parameters.count,
       fragment.sql == TabletColumns.insertText(loader.tablet, given[...])
     else { return nil }
     var lastKey: Int64 = 0

@@ -20,7 +20,8 @@ extension SQLiteEngine {
     if snapshot.covers(history.last), let fork = history.readOnlyFork { return fork }
     if let fork = history.pastFork(at: snapshot) { return fork }
     let (view, schema) = (TabletView(), history.schema)
-    guard let update = view.update(to: snapshot, history, definitionIndex: 0, isWritten: false) else {
+    let definitionIndex = transaction.formerTablets[tablet]?.definitionIndex ?? tablets[tablet]?.definitionIndex ?? 0
+    guard let update = view.update(to: snapshot, history, definitionIndex: definitionIndex, isWritten: false) else {
       throw EngineFailure(error: .beyondRetention(retention), tabletID: tablet)
     }
     if !applyBriefly(update, of: view, transaction) { try await apply(update, of: view, transaction) }

@@ -36,6 +36,10 @@ extension SQLiteEngine {
     history.keep(from: timestamp, forMilliseconds: milliseconds)
   }
 
+  package func keepVersions(for snapshots: [Timestamp], forMilliseconds milliseconds: Int) {
+    history.keepVersions(for: snapshots, forMilliseconds: milliseconds)
+  }
+
   package var oldestSnapshot: Timestamp? { history.oldestLease }
 
   package var oldestSnapshotOfLeader: Timestamp? {
@@ -64,7 +68,9 @@ extension SQLiteEngine {
     }
     for entry in entries {
       for tablet in entry.changesets.lazy.map(\.tabletID) {
-        if let index = tablets[tablet]?.appliedIndex { history.publish(tablet, at: index) }
+        guard let place = tablets.index(forKey: tablet) else { continue }
+        history.publish(
+          tablet, at: tablets.values[place].appliedIndex, definitionIndex: tablets.values[place].definitionIndex)
       }
     }
   }

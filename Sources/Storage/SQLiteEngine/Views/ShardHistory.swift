@@ -56,6 +56,8 @@ final class ShardHistory {
   private var sequence: UInt64 = 0
   /// Snapshots that compute nodes may still ask for, each until a time on the loop's clock.
   private var leases: [(timestamp: Timestamp, until: UInt64)] = []
+  /// Snapshots for which versions are kept, each until a time on the loop's clock.
+  private var longLeases: [Timestamp: UInt64] = [:]
   private var timer: LoopTimer?
 
   init(
@@ -140,8 +142,13 @@ final class ShardHistory {
   }
 
   /// The tablet's file contains the entries up to the index, and none is being applied.
-  func publish(_ tablet: TabletID, at index: UInt64) {
-    histories[tablet]?.reach(index)
+  func publish(_ tablet: TabletID, at index: UInt64, definitionIndex: UInt64) {
+    if let history = histories[tablet] {
+      if history.unkeptBytes > KeptVersions.worthwhileBytes {
+        history.keepNewest(definitionIndex: definitionIndex, for: longSnapshots)
+      }
+      history.reach(index)
+    }
     if addedBytes > Self.recentBytes { tidy() }
     if !withCommits.isEmpty { tidyLater() }
   }
@@ -237,8 +244,10 @@ final class ShardHistory {
         // An entry is just being applied.
         try? await loopSleep(milliseconds: 1)
       }
-      if open.count > maximumOpen, let oldest = open.compactMap({ histories[$0]?.usedAt }).min() {
-        close(unusedSince: oldest)
+      // By chance, for the same reason as in `ConnectionPool`.
+      if open.count > maximumOpen, let other = open.subtracting([tablet]).randomElement() {
+        histories[other]?.close()
+        open.remove(other)
       }
       return nil
     }
@@ -268,6 +277,15 @@ final class ShardHistory {
     guard !leases.contains(where: { $0.timestamp <= timestamp && $0.until >= now + duration }) else { return }
     // A little longer, so that it serves for the next questions too.
     leases.append((timestamp, now + duration + duration / 4))
+  }
+
+  func keepVersions(for snapshots: [Timestamp], forMilliseconds milliseconds: Int) {
+    longLeases = longLeases.filter { $0.value >= Loop.now }
+    for snapshot in snapshots { longLeases[snapshot] = Loop.now + UInt64(milliseconds) * 1_000_000 }
+  }
+
+  private var longSnapshots: [Moment] {
+    longLeases.filter { $0.value >= Loop.now }.keys.sorted().map { Moment(timestamp: $0, sequence: .max) }
   }
 
   /// See `StorageEngine.oldestSnapshot`.
@@ -301,7 +319,8 @@ final class ShardHistory {
       let wanted = largest.sizeBytes - excess
       largest.forget { _ in largest.sizeBytes > wanted }
     }
-    withCommits = Set(all.filter { $0.sizeBytes > 0 }.map(\.tablet))
+    for history in all where !history.kept.isEmpty { history.kept.drop(except: longSnapshots) }
+    withCommits = Set(all.filter { $0.sizeBytes > 0 || !$0.kept.isEmpty }.map(\.tablet))
     addedBytes = 0
     let stay = min(retention.seconds, Retention.departedSeconds) * 1_000_000_000
     departures.removeAll { $0.until ?? .never <= needed.timestamp && $0.until != nil && $0.leftAt + stay <= now }

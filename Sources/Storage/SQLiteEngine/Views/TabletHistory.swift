@@ -118,7 +118,12 @@ final class TabletHistory {
   /// nil while the file is not open.
   var source: PageSource?
   /// Contains the entries up to `index`; nil until that is known of a version.
-  var newest: TabletVersion? { didSet { readOnlyFile = nil } }
+  var newest: TabletVersion? { didSet { (readOnlyFile, newestMoment) = (nil, ahead.isEmpty ? applied : nil) } }
+  /// Covers exactly the commits in `newest`; nil: no moment does.
+  private var newestMoment: Moment?
+  var kept = KeptVersions()
+  /// Of the commits since versions were last kept.
+  private(set) var unkeptBytes = 0
   /// The rows up to `index`, if they are in a `RowStore`. The file then has none, and commits do not change it.
   var version: (any TableVersion)?
   private var readOnlyFile: PageFile?
@@ -147,7 +152,7 @@ final class TabletHistory {
     let copy = TabletHistory(tablet, index: index, beginning)
     (copy.schema, copy.last, copy.horizon, copy.indexedSince) = (schema, last, horizon, indexedSince)
     (copy.alteredSince, copy.ahead, copy.labels, copy.version) = (alteredSince, ahead, labels, version)
-    (copy.commits, copy.sizeBytes, copy.newest) = (Array(commits[first...]), sizeBytes, newest)
+    (copy.commits, copy.sizeBytes, copy.newest, copy.kept) = (Array(commits[first...]), sizeBytes, newest, kept)
     return copy
   }
 
@@ -178,6 +183,16 @@ final class TabletHistory {
     commits.append(commit)
     sizeBytes += commit.sizeBytes
     totalBytes += commit.totalBytes
+    unkeptBytes += commit.totalBytes
+    if !kept.isEmpty { kept.noteCommit(at: moment) }
+  }
+
+  /// Call it before `reach`.
+  func keepNewest(definitionIndex: UInt64, for snapshots: [Moment]) {
+    guard version == nil, let newestMoment else { return }
+    var kept = kept
+    kept.keepNewest(of: self, at: newestMoment, definitionIndex: definitionIndex, for: snapshots)
+    (self.kept, unkeptBytes) = (kept, 0)
   }
 
   /// The file has got the transaction's commit. Returns whether it was ahead.
@@ -192,6 +207,7 @@ final class TabletHistory {
   func addUnknown(at moment: Moment) {
     (last, shownFork) = (last.joined(moment), nil)
     forget { _ in true }
+    kept.noteCommit(at: moment)
     horizon = last
   }
 
@@ -205,7 +221,7 @@ final class TabletHistory {
   func changeSchema(at index: UInt64, _ effect: SchemaEffect) {
     if effect == .rewritesRows {
       addUnknown(at: last)
-      beginning = Beginning(at: index)
+      (beginning, kept) = (Beginning(at: index), KeptVersions())
     }
     if effect >= .addsUniqueIndex { indexedSince = last }
     (self.index, schema, alteredSince) = (index, PageFile.newStamp(), last)

@@ -130,28 +130,19 @@ final class TabletView {
     kindInUse =
       savepoint != nil && shown < own.mark ? .earlier(isPast: snapshot != nil) : snapshot == nil ? .newest : .past
     let former = withCurrent { $0.take() }
-    var found = former.flatMap { cache -> Update? in
-      let fits =
-        snapshot == nil || isWritten
-        ? cache.origin.schema == history.schema : cache.origin.definitionIndex == definitionIndex
-      return fits && cache.mark <= shown && !cache.fork.file.isDamaged ? catchUp(cache, to: snapshot, history) : nil
+    func fits(_ origin: (schema: UInt64, definitionIndex: UInt64)) -> Bool {
+      snapshot == nil || isWritten ? origin.schema == history.schema : origin.definitionIndex == definitionIndex
     }
-    if found == nil, let version = history.newest, let later = history.commits(after: snapshot ?? .never) {
-      let copy = history.shownFork.map { PageFile(copying: $0.file) }
-      let fork = Fork(
-        tablet: history.tablet, schema: history.schema, file: copy ?? PageFile(version), version: history.version)
-      let isAltered = snapshot?.covers(history.alteredSince) == false
-      // An own row may have a unique value that another row still has in the snapshot.
-      let mayRepeatValues = !later.isEmpty && !hasOnlyPrimaryKey && !newerRows(than: snapshot).isEmpty
-      let dropsConstraints = !isWritten && !later.isEmpty && (isAltered || mayRepeatValues)
-      let origin = (dropsConstraints ? PageFile.newStamp() : history.schema, definitionIndex)
-      found = Update(
-        cache: Cache(
-          fork: fork, moment: snapshot ?? history.applied, origin: origin,
-          hasForeignChanges: !later.isEmpty || !history.ahead.isEmpty || copy != nil),
-        steps: (copy == nil ? history.ahead : []).map { Update.Step(changes: $0.changes) }
-          + later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
-        dropsConstraints: dropsConstraints, keepsIdentity: !isAltered, kind: kindInUse)
+    var found = former.flatMap { cache in
+      fits(cache.origin) && cache.mark <= shown && !cache.fork.file.isDamaged
+        ? catchUp(cache, to: snapshot, history) : nil
+    }
+    if found == nil {
+      // A kept version lacks the rows that the transaction has written on top of later commits.
+      let kept = snapshot.flatMap(history.kept.version).flatMap {
+        fits($0.origin) && newerRows(than: snapshot).isEmpty ? $0 : nil
+      }
+      found = newFork(at: snapshot, from: kept, history, definitionIndex: definitionIndex, isWritten: isWritten)
     }
     guard var update = found else { return nil }
     let lacking = update.cache.mark..<shown
@@ -159,6 +150,31 @@ final class TabletView {
     update.redefines = !lacking.isEmpty && own.redefines(after: lacking.lowerBound)
     update.cache.mark = lacking.upperBound
     return update
+  }
+
+  /// - Parameter kept: nil: it begins with the newest version.
+  private func newFork(
+    at snapshot: Moment?, from kept: KeptVersions.Kept?, _ history: TabletHistory, definitionIndex: UInt64,
+    isWritten: Bool
+  ) -> Update? {
+    guard let version = kept?.version ?? history.newest,
+      let later = kept?.surplus ?? history.commits(after: snapshot ?? .never)
+    else { return nil }
+    let copy = kept == nil ? history.shownFork.map { PageFile(copying: $0.file) } : nil
+    let schema = kept?.origin.schema ?? history.schema
+    let fork = Fork(tablet: history.tablet, schema: schema, file: copy ?? PageFile(version), version: history.version)
+    let isAltered = snapshot?.covers(history.alteredSince) == false
+    // An own row may have a unique value that another row still has in the snapshot.
+    let mayRepeatValues = !later.isEmpty && !hasOnlyPrimaryKey && !newerRows(than: snapshot).isEmpty
+    let dropsConstraints = !isWritten && !later.isEmpty && (isAltered || mayRepeatValues)
+    return Update(
+      cache: Cache(
+        fork: fork, moment: snapshot ?? history.applied,
+        origin: (dropsConstraints ? PageFile.newStamp() : schema, definitionIndex),
+        hasForeignChanges: !later.isEmpty || !history.ahead.isEmpty || copy != nil || kept != nil),
+      steps: (copy == nil && kept == nil ? history.ahead : []).map { Update.Step(changes: $0.changes) }
+        + later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
+      dropsConstraints: dropsConstraints, keepsIdentity: !isAltered, kind: kindInUse)
   }
 
   /// nil: a new fork is needed, or is less work.

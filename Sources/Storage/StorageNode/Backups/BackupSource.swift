@@ -111,7 +111,8 @@ final class BackupSource {
         try await service.engine.readSnapshot(of: nil, index: index, nodeState: nodeState, onFixed: onFixed) {
           (tablet) async throws(SQLError) in
           guard service.engine.isDurable else { return true }
-          let stamp = tablet.sizeBytes < Self.stampedBytes ? "" : "\(replica.disk)-\(tablet.stamp)"
+          let stamp =
+            tablet.sizeBytes < Self.stampedBytes ? "" : "\(replica.disk)-\(tablet.fileVersion)-\(tablet.appliedIndex)"
           let start = Kunlog_Storage_V1_TabletStart.with {
             ($0.id, $0.stamp, $0.isKnown) = (tablet.id.rawValue, stamp, known[tablet.id.rawValue] == stamp)
           }

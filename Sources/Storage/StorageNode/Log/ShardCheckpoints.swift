@@ -37,6 +37,10 @@ final class ShardCheckpoints {
     timer = LoopTimer(afterMilliseconds: Self.lookMilliseconds, repeatMilliseconds: Self.lookMilliseconds) {
       [weak self] in self?.look()
     }
+    machine.engine.takeCheckpoint = { [weak machine] in
+      if let checkpoints = machine?.checkpoints, !checkpoints.isClosed { await checkpoints.take() }
+    }
+    machine.engine.log = { logger.info("\($0)") }
   }
 
   /// Takes the last one.

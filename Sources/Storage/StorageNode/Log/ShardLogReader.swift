@@ -68,7 +68,11 @@ struct ShardLogReader: Sendable {
       parts.abandon(
         TransactionParts.Key(nodeID: entry.origin.nodeID, life: entry.origin.life, transaction: transaction))
       return .none
-    case .fence, .arrival, .mark, .roster, .cancellation: return .none
+    case .arrival(_, let arrival):
+      guard case .inParts(let number) = arrival.step else { return .none }
+      parts.abandon(TransactionParts.Key(nodeID: entry.origin.nodeID, life: entry.origin.life, transaction: number))
+      return .none
+    case .fence, .mark, .roster, .cancellation: return .none
     }
   }
 

@@ -331,17 +331,11 @@ package final class ShardStateMachine: StateMachine {
       guard state.apply(fence, to: tablet, at: entry.index) else { return .void }
       return fence.action == .writes ? .departing(tablet, epoch: fence.epoch) : .kept
     case .arrival(let tablet, let arrival):
-      switch state.apply(arrival, of: tablet) {
-      case ArrivalEffect.none?: if case .follow = arrival.step { return .arrived([]) } else { return .kept }
-      case .rows(let bytes)?:
-        return .engine(.changes([TabletChangeset(tabletID: tablet, bytes: LargeBytes(bytes))], index: entry.index))
-      case .schema(let change)?: return .arrived([change])
-      case .shares(let bytes)?:
-        let changesets = try TabletShares.changes(bytes).map { TabletChangeset(tabletID: $0, bytes: LargeBytes($1)) }
-        return changesets.isEmpty ? .kept : .engine(.changes(changesets, index: entry.index))
-      case .pieces(let changes)?: return .arrived(changes)
-      case nil: return .void
-      }
+      guard case .inParts(let number) = arrival.step else { return try effect(of: arrival, of: tablet, entry.index) }
+      guard let bytes = state.parts.abandon(.init(nodeID: origin.nodeID, life: origin.life, transaction: number)),
+        case .arrival(_, let whole) = try await encoder.run({ try ShardEntry(encoded: bytes.read()).kind })
+      else { return .void }
+      return try effect(of: whole, of: tablet, entry.index)
     case .part(let transaction, let number, let piece, let isLast):
       let key = TransactionParts.Key(nodeID: origin.nodeID, life: origin.life, transaction: transaction)
       guard isLast else {
@@ -362,6 +356,20 @@ package final class ShardStateMachine: StateMachine {
       state.parts.abandon(
         TransactionParts.Key(nodeID: origin.nodeID, life: origin.life, transaction: transaction))
       return .kept
+    }
+  }
+
+  private func effect(of arrival: ArrivalEntry, of tablet: TabletID, _ index: UInt64) throws -> Effect {
+    switch state.apply(arrival, of: tablet) {
+    case ArrivalEffect.none?: if case .follow = arrival.step { return .arrived([]) } else { return .kept }
+    case .rows(let bytes)?:
+      return .engine(.changes([TabletChangeset(tabletID: tablet, bytes: LargeBytes(bytes))], index: index))
+    case .schema(let change)?: return .arrived([change])
+    case .shares(let bytes)?:
+      let changesets = try TabletShares.changes(bytes).map { TabletChangeset(tabletID: $0, bytes: LargeBytes($1)) }
+      return changesets.isEmpty ? .kept : .engine(.changes(changesets, index: index))
+    case .pieces(let changes)?: return .arrived(changes)
+    case nil: return .void
     }
   }
 

@@ -63,7 +63,8 @@ package struct TransactionParts: Equatable, Sendable {
     }
   }
 
-  mutating func abandon(_ key: Key) { pending[key] = nil }
+  @discardableResult
+  mutating func abandon(_ key: Key) -> LargeBytes? { pending.removeValue(forKey: key)?.bytes }
 
   /// Adds pieces from a decoded state.
   mutating func restore(_ key: Key, _ parts: Pending) { pending[key] = parts }

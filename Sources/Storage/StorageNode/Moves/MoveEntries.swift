@@ -44,6 +44,8 @@ package struct ArrivalEntry: Equatable, Sendable {
     /// The tablet has moved to another shard and its copy here is kept. The copy follows that shard's log from the
     /// index on.
     case follow(from: UInt64, metadataIndex: UInt64)
+    /// The `TransactionParts` with this number hold the entry, which has a large row.
+    case inParts(UInt64)
   }
   var migrationID: MigrationID
   var step: Step
@@ -184,7 +186,7 @@ extension ShardState {
     guard var arrival = arrivals[tablet], arrival.migrationID == entry.migrationID else { return nil }
     defer { if arrivals[tablet] != nil { arrivals[tablet] = arrival } }
     switch entry.step {
-    case .begin, .follow: return nil
+    case .begin, .follow, .inParts: return nil
     case .rows(let number, let changes):
       guard number == arrival.loaded, !arrival.isLoaded else { return nil }
       arrival.loaded += 1
@@ -270,6 +272,7 @@ extension ArrivalEntry {
     case .changes(let changes): step = .changes(try ArrivedChanges(changes))
     case .ended(let ended): step = .ended(metadataIndex: ended.metadataIndex)
     case .follow(let follow): step = .follow(from: follow.from, metadataIndex: follow.metadataIndex)
+    case .inParts(let number): step = .inParts(number)
     case nil: throw DamagedEntry(reason: "its arrival is of a kind that this version does not know")
     }
   }
@@ -290,6 +293,7 @@ extension ArrivalEntry {
         $0.rows.number = number
         $0.rows.changes = Data(changes)
       case .loaded: $0.loaded = true
+      case .inParts(let number): $0.inParts = number
       case .changes(let changes): $0.changes = changes.message
       case .ended(let metadataIndex): $0.ended.metadataIndex = metadataIndex
       case .follow(let from, let metadataIndex):

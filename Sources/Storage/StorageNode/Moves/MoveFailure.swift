@@ -1,3 +1,4 @@
+import EventLoop
 import Metadata
 import RPC
 import Replica
@@ -40,7 +41,7 @@ struct MoveFailure: Error, Equatable, CustomStringConvertible {
 
   init(_ description: String) { self.init(.transient, description) }
 
-  /// A row does not fit into one message or into one entry of the target's log. Between shards, its code is `outOfRange`.
+  /// Below feature level 30, a row does not fit into one entry of the target's log. Between shards, its code is `outOfRange`.
   static let largeRow = MoveFailure(
     .final,
     "a row, or an update with its old and new values, is larger than the 15 MiB that a move can take at once; "
@@ -67,6 +68,8 @@ extension RPCWriter {
 enum MoveLimits {
   /// Approximate size of an entry in the target's log.
   static let pieceBytes = 256 << 10
+  /// A larger piece has a large row. It is logged in parts, and would hold up the loop.
+  static let largeBytes = 4 << 20
   /// Most row entries being committed to the target's log at a time.
   static let entriesInFlight = 8
   /// The same if the copy slows down in favour of statements: one entry is applied while the next is logged.
@@ -81,4 +84,16 @@ enum MoveLimits {
   static let quietMilliseconds = 5000
   /// How long a call waits for a step to end.
   static let stepMilliseconds = 1000
+
+  @LoopActor
+  static func offLoop<Value: Sendable>(ifLarge bytes: Int, _ work: @escaping @Sendable () throws -> Value)
+    async rethrows -> Value
+  {
+    bytes > largeBytes ? try await concurrently(work) : try work()
+  }
+
+  @concurrent
+  private static func concurrently<Value: Sendable>(_ work: @Sendable () throws -> Value) async rethrows -> Value {
+    try work()
+  }
 }

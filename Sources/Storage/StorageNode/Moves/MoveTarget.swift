@@ -49,7 +49,7 @@ final class MoveTarget {
       if channel.host == node.host, channel.port == node.port { return channel }
       channel.close()
     }
-    let channel = RPCChannel(host: node.host, port: node.port, tls: configuration.tls)
+    let channel = RPCChannel(host: node.host, port: node.port, tls: configuration.tls, options: .forRows)
     channels[id] = channel
     return channel
   }
@@ -145,7 +145,7 @@ final class MoveTarget {
     let limit = Double(desk.migration.plan.options.bytesPerSecond)
     while let message = try await reader.next() {
       let changes = Array(message.changes)
-      digest.add(changes)
+      await digest.add(changes)
       progress.bytes = digest.lengthBytes
       progress.rows = message.rows
       do {
@@ -319,78 +319,7 @@ extension MigrationPlan {
 
 extension Migration {
   /// The tablet that the entries of its arrival name.
-  fileprivate var arrivingTablet: TabletID { plan.targetTablets[0] }
-}
-
-/// Proposes the entries of an arrival in order, several at a time.
-@LoopActor
-private final class ArrivalDesk {
-  let migration: Migration
-  private let machine: ShardStateMachine
-  private let replica: any ShardLog
-  private let leadership: UInt64
-  /// Slows the copy down in favour of statements.
-  let isPaced: Bool
-  private var underWay = 0
-  private var failure: MoveFailure?
-  private var waiters: [UnsafeContinuation<Void, Never>] = []
-
-  /// - Parameter isPaced: whether to slow down in favour of statements. Later changes are not slowed down, since the
-  ///   copy would fall behind.
-  init(
-    _ migration: Migration, _ machine: ShardStateMachine, _ replica: any ShardLog, isPaced: Bool = false
-  ) {
-    self.migration = migration
-    self.machine = machine
-    self.replica = replica
-    leadership = machine.leadership
-    self.isPaced = isPaced
-  }
-
-  /// Waits until another entry may be proposed.
-  func propose(_ step: ArrivalEntry.Step) async throws {
-    while underWay >= (isPaced ? MoveLimits.pacedEntriesInFlight : MoveLimits.entriesInFlight), failure == nil {
-      await withUnsafeContinuation { waiters.append($0) }
-    }
-    while true {
-      if let failure { throw failure }
-      guard machine.isLeader, machine.leadership == leadership else {
-        throw MoveFailure(.notLeader, "the shard changed its leader")
-      }
-      let payload = try machine.arrivalEntry(
-        migration.arrivingTablet, ArrivalEntry(migrationID: migration.plan.id, step: step))
-      var refusal: ReplicaError?
-      var isProposed = false
-      underWay += 1
-      replica.propose(payload, onAppended: { _ in isProposed = true }) { [self] result in
-        underWay -= 1
-        switch result {
-        case .success(let index):
-          if index == 0 { fail(MoveFailure("the arrival was begun anew by another one")) }
-        case .failure(let error):
-          if isProposed { fail(MoveFailure(error)) } else { refusal = error }
-        }
-        wake()
-      }
-      guard let refusal else { return }
-      guard case .overloaded = refusal else { throw MoveFailure(refusal) }
-      try await loopSleep(milliseconds: 20)
-    }
-  }
-
-  /// Waits until all entries are applied.
-  func settled() async throws {
-    while underWay > 0 { await withUnsafeContinuation { waiters.append($0) } }
-    if let failure { throw failure }
-  }
-
-  private func fail(_ failure: MoveFailure) { self.failure = self.failure ?? failure }
-
-  private func wake() {
-    let waiting = waiters
-    waiters = []
-    for waiter in waiting { waiter.resume() }
-  }
+  var arrivingTablet: TabletID { plan.targetTablets[0] }
 }
 
 /// A running checksum of rows.
@@ -398,11 +327,15 @@ struct RowsDigest {
   private(set) var checksum = [UInt8](repeating: 0, count: 32)
   private(set) var lengthBytes: UInt64 = 0
 
-  mutating func add(_ bytes: [UInt8]) {
+  @LoopActor
+  mutating func add(_ bytes: [UInt8]) async {
     lengthBytes += UInt64(bytes.count)
-    let previous = checksum
-    checksum.withUnsafeMutableBytes { result in
-      previous.withUnsafeBytes { first in bytes.withUnsafeBytes { SHA256.digest(first, $0, into: result) } }
+    checksum = await MoveLimits.offLoop(ifLarge: bytes.count) { [previous = checksum] in
+      var next = previous
+      next.withUnsafeMutableBytes { result in
+        previous.withUnsafeBytes { first in bytes.withUnsafeBytes { SHA256.digest(first, $0, into: result) } }
+      }
+      return next
     }
   }
 }
@@ -414,7 +347,7 @@ func digest(
 ) async throws -> MoveStepResult {
   var digest = RowsDigest()
   while let bytes = try await rows.next(limitBytes: MoveLimits.pieceBytes) {
-    digest.add(bytes)
+    await digest.add(bytes)
     progress.bytes = digest.lengthBytes
     if options.isThrottled { try await CopyPacer.rest() }
   }
@@ -429,7 +362,11 @@ func comparableDigest(
   guard options.reshaping != nil else { return try await digest(rows, progress, options) }
   var digest = SharesDigest()
   while let bytes = try await rows.next(limitBytes: MoveLimits.pieceBytes) {
-    try digest.add(bytes)
+    digest = try await MoveLimits.offLoop(ifLarge: bytes.count) { [digest] in
+      var digest = digest
+      try digest.add(bytes)
+      return digest
+    }
     progress.bytes = digest.lengthBytes
     if options.isThrottled { try await CopyPacer.rest() }
   }

@@ -35,7 +35,7 @@ package enum TabletShares {
 }
 
 /// A checksum of rows and their tablets that does not depend on their order.
-package struct SharesDigest: Equatable {
+package struct SharesDigest: Equatable, Sendable {
   private var sum: UInt64 = 0
   package private(set) var lengthBytes: UInt64 = 0
 

@@ -23,7 +23,6 @@ final class TabletRepair {
   private let replica: Replica<ShardStateMachine>
   private let logger: Logger
   private let fetching = SerialGate()
-  private var channels: [NodeID: RPCChannel] = [:]
   private var tasks: [Task<Void, Never>] = []
   private var isStopped = false
   private var counts = (damages: UInt64(0), tablets: UInt64(0), bytes: UInt64(0))
@@ -35,10 +34,7 @@ final class TabletRepair {
 
   func start() {
     engine.copyFromLeader = { [self] (tablet, index, take) async throws(SQLError) in
-      do { try await copyFromLeader(tablet, at: index, into: take) } catch {
-        logger.debug("entry \(index) is applied row by row: \(error)")
-        throw SQLError(.connectionFailure, "\(error)")
-      }
+      try await copyFromLeader(tablet, at: index, into: take)
     }
     engine.onWanted = { [weak self] damage in
       if let (tablet, problem) = damage {
@@ -63,10 +59,7 @@ final class TabletRepair {
     tasks = [repeating { await $0.fetchAll() }, repeating { await $0.handOver() }]
   }
 
-  private func rest() {
-    for task in exchange(&tasks, with: []) { task.cancel() }
-    for channel in exchange(&channels, with: [:]).values { channel.close() }
-  }
+  private func rest() { for task in exchange(&tasks, with: []) { task.cancel() } }
 
   /// - Parameter work: returns false if it has failed.
   private func repeating(_ work: @escaping @LoopActor (TabletRepair) async -> Bool) -> Task<Void, Never> {
@@ -99,15 +92,8 @@ final class TabletRepair {
     return all.filter { $0.id != replica.leaderID } + all.filter { $0.id == replica.leaderID }
   }
 
-  private func channel(to id: NodeID) throws(RPCError) -> RPCChannel {
-    if let channel = channels[id] { return channel }
-    let channel = try newChannel(to: id)
-    channels[id] = channel
-    return channel
-  }
-
   /// By the members in the shard's log, which are known without a meta node.
-  private func newChannel(to id: NodeID) throws(RPCError) -> RPCChannel {
+  private func channel(to id: NodeID) throws(RPCError) -> RPCChannel {
     guard let member = replica.status.members.first(where: { $0.id == id.rawValue }),
       let endpoint = MetadataEndpoint(member.address)
     else { throw RPCError(.notFound, "node \(id) is no replica of this shard") }
@@ -117,7 +103,7 @@ final class TabletRepair {
   private func name(_ id: NodeID) -> String { service.feed.image.nodes[id]?.name ?? "node \(id)" }
 
   private func status(of id: NodeID) async -> StorageStatus? {
-    guard let channel = try? newChannel(to: id) else { return nil }
+    guard let channel = try? self.channel(to: id) else { return nil }
     defer { channel.close() }
     return try? await StorageStatus.ask(channel, timeoutMilliseconds: Self.askMilliseconds)
   }
@@ -165,7 +151,7 @@ final class TabletRepair {
       var reasons: [String] = []
       for source in sources where engine.wantedTablets.contains(tablet) && !Task.isCancelled {
         do {
-          try await fetch(tablet, over: channel(to: source), from: source)
+          try await fetch(tablet, from: source)
           sources = [source] + sources.filter { $0 != source }
         } catch {
           reasons.append("\(error)")
@@ -180,74 +166,71 @@ final class TabletRepair {
     return isComplete
   }
 
-  private func request(_ tablet: TabletID, minimumIndex: UInt64) -> TabletMethods.Request {
-    let configuration = service.configuration
-    return .with {
-      ($0.clusterID, $0.shardID) = (Data(configuration.clusterID.rawValue), configuration.shardID.rawValue)
-      ($0.tabletID, $0.minimumIndex) = (tablet.rawValue, minimumIndex)
-    }
-  }
-
-  private func copyFromLeader(_ tablet: TabletID, at index: UInt64, into take: SnapshotSink) async throws {
+  private func copyFromLeader(_ tablet: TabletID, at index: UInt64, into take: SnapshotSink) async throws(SQLError) {
     guard let leader = replica.leaderID, leader != service.configuration.nodeID.rawValue else {
-      throw RPCError(.unavailable, "no other replica leads")
+      throw SQLError(.connectionFailure, "no other replica leads")
     }
-    let channel = try newChannel(to: NodeID(rawValue: leader))
-    let reader = channel.serverStream(TabletMethods.read, request(tablet, minimumIndex: index))
     // The next leader cannot serve until it has this entry.
-    let watch = LoopTimer(afterMilliseconds: 50, repeatMilliseconds: 50) { [self] in
-      if isStopped || replica.leaderID != leader { reader.cancel() }
+    try await read(
+      tablet, from: NodeID(rawValue: leader), containing: index, while: { $0.replica.leaderID == leader }, into: take
+    ) {
+      guard $0.hasTablet, $0.tablet.appliedIndex != index else { return }
+      throw RPCError(.failedPrecondition, "it has changed since")
     }
-    defer {
-      watch.cancel()
-      reader.cancel()
-      channel.close()
-    }
-    guard try await reader.next()?.tablet.stamp.hasSuffix("-\(index)") == true else {
-      throw RPCError(.failedPrecondition, "the leader's tablet has changed since")
-    }
-    while let part = try await reader.next() {
-      try await take(Array(part.content))
-      counts.bytes += UInt64(part.content.count)
-    }
-    counts.tablets += 1
   }
 
   /// Replaces a tablet by that of another replica.
   func fetch(_ tablet: TabletID, from source: NodeID) async throws {
-    let channel = try newChannel(to: source)
-    defer { channel.close() }
-    try await fetch(tablet, over: channel, from: source)
-  }
-
-  private func fetch(_ tablet: TabletID, over channel: RPCChannel, from source: NodeID) async throws {
     await fetching.enter()
     defer { fetching.leave() }
     let (machine, before) = (service.machine, counts.bytes)
     try await machine.pausing { resume in
       // A replica that is elected from now on serves only after the tablet is replaced.
       guard replica.status.role != .leader else { throw RPCError(.failedPrecondition, "it leads the shard") }
-      let request = request(tablet, minimumIndex: machine.appliedIndex)
+      let index = machine.appliedIndex
       try await engine.replace(tablet) { (take) async throws(SQLError) in
         resume()
-        let reader = channel.serverStream(TabletMethods.read, request)
-        defer { reader.cancel() }
-        do {
-          while let part = try await reader.next() {
-            // A tablet must not contain entries that the log lacks.
-            try await replica.reach(part.index)
-            try await take(Array(part.content))
-            counts.bytes += UInt64(part.content.count)
-          }
-        } catch {
-          throw SQLError(.connectionFailure, "cannot copy the tablet from \(name(source)): \(error)")
-        }
+        // A tablet must not contain entries that the log lacks.
+        try await read(tablet, from: source, containing: index, into: take) { try await replica.reach($0.index) }
       }
     }
-    counts.tablets += 1
     logger.notice(
       "fetched tablet \(tablet) from \(name(source)), \(counts.bytes - before) bytes; \(engine.wantedTablets.count) more to go"
     )
+  }
+
+  /// - Parameter check: gets each message before its bytes are passed on.
+  private func read(
+    _ tablet: TabletID, from source: NodeID, containing index: UInt64,
+    while isWanted: @escaping @LoopActor (TabletRepair) -> Bool = { _ in true }, into take: SnapshotSink,
+    check: (Kunlog_Storage_V1_SnapshotBytes) async throws -> Void
+  ) async throws(SQLError) {
+    let request = TabletMethods.Request.with {
+      ($0.clusterID, $0.shardID) = (
+        Data(service.configuration.clusterID.rawValue), service.configuration.shardID.rawValue
+      )
+      ($0.tabletID, $0.minimumIndex) = (tablet.rawValue, index)
+    }
+    do {
+      let channel = try self.channel(to: source)
+      let reader = channel.serverStream(TabletMethods.read, request)
+      let watch = LoopTimer(afterMilliseconds: 50, repeatMilliseconds: 50) { [self] in
+        if isStopped || !isWanted(self) { reader.cancel() }
+      }
+      defer {
+        watch.cancel()
+        reader.cancel()
+        channel.close()
+      }
+      while let part = try await reader.next() {
+        try await check(part)
+        try await take(Array(part.content))
+        counts.bytes += UInt64(part.content.count)
+      }
+      counts.tablets += 1
+    } catch {
+      throw SQLError(.connectionFailure, "cannot copy the tablet from \(name(source)): \(error)")
+    }
   }
 }
 

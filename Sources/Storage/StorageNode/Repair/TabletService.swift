@@ -103,6 +103,7 @@ final class TabletService {
     for tablet in expectation.tablets {
       var response = TabletMethods.ChecksumsResponse.with { ($0.index, $0.tabletID) = (index, tablet.rawValue) }
       response.checksum = try await fixed.checksum(of: tablet)
+      response.lacksPageChecksums = fixed.lacksPageChecksums(tablet)
       try await writer.send(response)
     }
   }
@@ -160,7 +161,8 @@ final class TabletService {
       let index = machine.appliedIndex
       try await service.engine.readSnapshot(of: [tablet], index: index, nodeState: [], onFixed: resume) {
         (found) async throws(SQLError) in
-        try await send(.with { ($0.index, $0.tablet.id, $0.tablet.stamp) = (index, tablet.rawValue, found.stamp) })
+        try await send(
+          .with { ($0.index, $0.tablet.id, $0.tablet.appliedIndex) = (index, tablet.rawValue, found.appliedIndex) })
         return true
       } into: { (bytes) async throws(SQLError) in
         try await send(.with { ($0.index, $0.content) = (index, Data(bytes)) })

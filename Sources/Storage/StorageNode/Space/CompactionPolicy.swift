@@ -1,7 +1,7 @@
 import Metadata
 import StorageEngine
 
-/// Decides which tablets are worth copying into smaller files. Values in, values out.
+/// Decides which tablets are worth copying into smaller or faster files. Values in, values out.
 package struct CompactionPolicy: Sendable {
   /// Who asks.
   package enum Occasion: Sendable { case automatic, vacuum, vacuumFull }
@@ -23,6 +23,7 @@ package struct CompactionPolicy: Sendable {
 
   package mutating func isDue(_ tablet: TabletID, _ occupancy: TabletOccupancy, _ occasion: Occasion) -> Bool {
     let freeShare = 1 - occupancy.fill / (bestFills[tablet] ?? Self.usualFill)
+    if occupancy.needsHeap { return true }
     switch occasion {
     case .vacuumFull: return true
     case .vacuum: return freeShare >= 0.25 && Double(occupancy.fileBytes) * freeShare >= Double(1 << 20)

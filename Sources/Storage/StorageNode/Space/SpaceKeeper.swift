@@ -94,8 +94,11 @@ final class SpaceKeeper {
       let leadership = service.machine.leadership
       for id in request.tabletIds where service.isLeading(leadership) && !context.isCancelled {
         let tablet = TabletID(rawValue: id)
-        _ = await service.reconciler.catchUp(
+        while await service.reconciler.catchUp(
           to: request.metadataIndex, .init(written: [tablet]), timeoutMilliseconds: StorageService.patienceMilliseconds)
+          == .timedOut, !context.isCancelled
+        {}
+        guard !request.onlyAwaitsIndexes else { continue }
         response.skipped[id] = await compactor.compact(tablet, request.isFull ? .vacuumFull : .vacuum)
       }
       if !service.isLeading(leadership) { response.notLeader = service.notLeader }

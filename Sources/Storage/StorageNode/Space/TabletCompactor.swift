@@ -3,8 +3,8 @@ import Logging
 import Metadata
 import StorageEngine
 
-/// At the leader: has all replicas copy a tablet into a smaller file, one tablet at a time. It is the copy that a new index
-/// gets (`ShadowKeeper`), without the index. Readers and writers go on, and the copy gives way to schema changes and moves.
+/// At the leader: has all replicas copy a tablet into a smaller file, one tablet at a time. It is the copy that a new key
+/// gets (`ShadowKeeper`). Readers and writers go on, and the copy gives way to schema changes and moves.
 @LoopActor
 final class TabletCompactor {
   private static let lookMilliseconds = 20
@@ -26,7 +26,7 @@ final class TabletCompactor {
     (self.service, self.shadows, self.logger) = (service, shadows, logger)
   }
 
-  /// Compacts those of the large tablets that have become sparse.
+  /// Compacts those of the large tablets that have become sparse, or have got large rows.
   func look(at sizes: [TabletID: UInt64]) async {
     policy.forget { sizes[$0] == nil }
     seenIndexes = seenIndexes.filter { sizes[$0.key] != nil }

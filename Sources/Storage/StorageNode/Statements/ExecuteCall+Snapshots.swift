@@ -28,6 +28,8 @@ extension ExecuteCall {
     if question.hasOldestSnapshot {
       service.engine.keepHistory(
         from: Timestamp(wire: question.oldestSnapshot), forMilliseconds: Self.leaseMilliseconds)
+      service.engine.keepVersions(
+        for: question.longSnapshots.map { Timestamp(wire: $0) }, forMilliseconds: Self.leaseMilliseconds)
     }
     let isUnsettled = askedTablets.map { service.prepared.hasUnsettled($0) } ?? service.prepared.hasAnyUnsettled
     guard isUnsettled || !service.machine.isLeader || !service.replica.mayRead() else {

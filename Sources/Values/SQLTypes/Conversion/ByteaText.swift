@@ -7,26 +7,32 @@ package enum ByteaOutput: String, Sendable, CaseIterable {
 /// Text forms of bytea and uuid.
 package enum ByteaText {
   private static let digits = Array("0123456789abcdef".utf8)
+  /// `nibble` as a table, because branches are mispredicted for random bytes. 16: no digit.
+  private static let values = (0...255).map { nibble($0) ?? 16 }
 
   /// Two hexadecimal digits per byte.
-  package static func hexadecimal(_ bytes: [UInt8]) -> String {
-    var result: [UInt8] = []
-    result.reserveCapacity(bytes.count * 2)
-    for byte in bytes {
-      result.append(digits[Int(byte >> 4)])
-      result.append(digits[Int(byte & 15)])
+  package static func hexadecimal(_ bytes: [UInt8], after prefix: String = "") -> String {
+    String(unsafeUninitializedCapacity: prefix.utf8.count + 2 * bytes.count) { [digits] result in
+      var place = result.initialize(fromContentsOf: prefix.utf8)
+      for byte in bytes {
+        (result[place], result[place + 1]) = (digits[Int(byte >> 4)], digits[Int(byte & 15)])
+        place += 2
+      }
+      return place
     }
-    return String(decoding: result, as: UTF8.self)
   }
 
   /// bytea as printed by PostgreSQL: `\x` and hexadecimal digits.
-  package static func text(_ bytes: [UInt8]) -> String { "\\x" + hexadecimal(bytes) }
+  package static func text(_ bytes: [UInt8]) -> String { hexadecimal(bytes, after: "\\x") }
 
   /// Parses bytea in its hexadecimal or escape format.
   /// - Throws: 22P02 for a malformed escape, 22023 for malformed hexadecimal digits.
   package static func parse(_ text: String) throws(SQLError) -> [UInt8] {
+    guard !text.utf8.starts(with: "\\x".utf8) else {
+      var text = text
+      return try text.withUTF8 { digits in Result { () throws(SQLError) in try parse(digits: digits[2...]) } }.get()
+    }
     let bytes = Array(text.utf8)
-    if bytes.count >= 2, bytes[0] == 0x5c, bytes[1] == 0x78 { return try parseHexadecimal(bytes[2...]) }
     var result: [UInt8] = []
     var index = 0
     while index < bytes.count {
@@ -50,24 +56,27 @@ package enum ByteaText {
 
   /// Bytes from hexadecimal digits; white space between pairs is skipped.
   package static func parseHexadecimal(_ digits: ArraySlice<UInt8>) throws(SQLError) -> [UInt8] {
-    var result: [UInt8] = []
-    var high: UInt8?
-    for byte in digits {
-      if isSpace(byte), high == nil { continue }
-      guard let value = nibble(byte) else {
-        throw SQLError(
-          .invalidParameterValue,
-          "invalid hexadecimal digit: \"\(String(decoding: [byte], as: UTF8.self))\"")
+    try digits.withUnsafeBufferPointer { (digits) throws(SQLError) in try parse(digits: digits[...]) }
+  }
+
+  private static func parse(digits: Slice<UnsafeBufferPointer<UInt8>>) throws(SQLError) -> [UInt8] {
+    try [UInt8](unsafeUninitializedCapacity: digits.count / 2) { [values] (result, count) throws(SQLError) in
+      var high: UInt8?
+      for byte in digits {
+        guard case let value = values[Int(byte)], value < 16 else {
+          if isSpace(byte), high == nil { continue }
+          throw SQLError(
+            .invalidParameterValue, "invalid hexadecimal digit: \"\(String(decoding: [byte], as: UTF8.self))\"")
+        }
+        guard let first = high.take() else {
+          high = value
+          continue
+        }
+        result[count] = first << 4 | value
+        count += 1
       }
-      if let first = high {
-        result.append(first << 4 | value)
-        high = nil
-      } else {
-        high = value
-      }
+      if high != nil { throw SQLError(.invalidParameterValue, "invalid hexadecimal data: odd number of digits") }
     }
-    if high != nil { throw SQLError(.invalidParameterValue, "invalid hexadecimal data: odd number of digits") }
-    return result
   }
 
   /// A uuid as printed by PostgreSQL.

@@ -164,7 +164,7 @@ package enum TextFunctions {
   package static func `repeat`(_ text: String, _ count: Int64) throws(SQLError) -> String {
     guard count > 0, !text.isEmpty else { return "" }
     let (bytes, overflow) = Int64(text.utf8.count).multipliedReportingOverflow(by: count)
-    if overflow || bytes > Int64(maximumBytes) { throw tooLarge }
+    if overflow || bytes > 256 << 20 { throw tooLarge }
     return String(repeating: text, count: Int(count))
   }
 

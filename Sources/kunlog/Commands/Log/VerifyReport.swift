@@ -56,7 +56,7 @@ struct VerifyReport: Encodable {
       self.seconds = seconds
       chainHash = result.lastIndex == 0 ? nil : result.lastHash.description
       head = result.head.map(HeadFile.init)
-      imageDigest = result.imageDigest.map(ByteaText.hexadecimal)
+      imageDigest = result.imageDigest.map { ByteaText.hexadecimal($0) }
       self.findings = findings.map {
         Finding(file: $0.path, offset: UInt64(max(0, $0.offset)), record: $0.index, what: $0.what)
       }

@@ -79,8 +79,8 @@ struct StorageRun: RoleCommand {
     limit.rlim_cur = max(limit.rlim_cur, min(limit.rlim_max, 4096))
     setrlimit(resource, &limit)
     let files = Int(min(limit.rlim_cur, 4096))
-    var engine = SQLiteEngineConfiguration(directory: directory, maximumIdleConnections: files / 21)
-    engine.maximumOpenTablets = min(files / 16, 128)
+    var engine = SQLiteEngineConfiguration(directory: directory, maximumIdleConnections: files / 23)
+    engine.maximumOpenTablets = files / 23
     return engine
   }
 

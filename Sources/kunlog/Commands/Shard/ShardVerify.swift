@@ -53,14 +53,17 @@ struct ShardVerify: AsyncParsableCommand {
     var findings: [Finding] = []
     /// What could not be compared, and why.
     var unverified: [String] = []
+    /// Tables whose pages have no checksums.
+    var unchecked: [String] = []
 
     var text: String {
       let outcome =
         !sound
         ? "NOT verified" : findings.isEmpty ? "all replicas agree" : "\(findings.count) rebuilt, all replicas agree now"
       let compared = tablets == 0 ? "no tablets compared" : "\(tablets) tablets compared at entry \(index)"
-      return (["shard \(shard): \(compared); \(outcome)"] + (findings.map(\.text) + unverified).map { "  " + $0 })
-        .joined(separator: "\n")
+      let advice = unchecked.map { "\($0) has no page checksums yet; VACUUM FULL adds them" }
+      let details = (findings.map(\.text) + unverified + advice).map { "  " + $0 }
+      return (["shard \(shard): \(compared); \(outcome)"] + details).joined(separator: "\n")
     }
   }
 
@@ -96,6 +99,7 @@ struct ShardVerify: AsyncParsableCommand {
         }
         (row.sound, row.tablets, row.index) = (report.isSound, report.tablets, report.index)
         row.findings = report.findings.map { .init(tablet: $0.tablet.rawValue, repaired: $0.isRepaired, text: $0.text) }
+        row.unchecked = Set(report.unchecked.compactMap(image.tableName)).sorted()
         row.unverified = report.unverified.sorted { $0.key < $1.key }.map {
           "\(image.nodes[$0.key]?.name ?? "node \($0.key)") gave no checksums: \($0.value)"
         }

@@ -23,8 +23,23 @@ import Testing
     #expect(change.plan.work.copies[0].indexes.map(\.name) == ["t_pkey", "i"])
   }
 
-  @Test func `A statement whose copy does not fit the rows fails as the shard says, and changes nothing`() async throws
-  {
+  @Test(arguments: ["", " concurrently"])
+  func `The progress of an index is shown until it is recorded`(option: String) async throws {
+    let cluster = try await largeTable()
+    try await cluster.run("create table seen (command text, name text, done bigint, total bigint)")
+    let progress = "select command, relid::regclass::text, tuples_done, tuples_total from pg_stat_progress_create_index"
+    // The first record plans the change, and the second has the index.
+    cluster.metadata.beforeAppend = {
+      cluster.metadata.beforeAppend = {
+        await #expect(throws: Never.self) { try await cluster.runBeside("insert into seen " + progress) }
+      }
+    }
+    try await cluster.run("create index\(option) on t using gin ((array[a, b]))")
+    #expect(try await cluster.query("table seen") == [["CREATE INDEX" + option.uppercased(), "t", "10000", "10000"]])
+    #expect(try await cluster.query(progress) == [])
+  }
+
+  @Test func `A statement whose copy does not fit the rows fails with the key, and changes nothing`() async throws {
     let cluster = try await largeTable()
     // The duplicate comes after the statement has looked at the rows, so the shard finds it.
     cluster.metadata.beforeAppend = {
@@ -33,7 +48,8 @@ import Testing
     let error = await cluster.failure("create unique index i on t (b)")
     let change = try #require(cluster.metadata.image.schemaChanges.ended[SchemaChangeID(rawValue: 1)])
     #expect(change.outcome == .failed)
-    #expect(change.reason == "23505 \(error?.message ?? "")")
+    #expect(change.reason.hasPrefix("23505 duplicate key"))
+    #expect(error?.detail == "Key (b)=(1) is duplicated.")
     #expect(error?.sqlState == .uniqueViolation)
     #expect(cluster.metadata.image.indexes.values.allSatisfy { $0.name != "i" })
   }

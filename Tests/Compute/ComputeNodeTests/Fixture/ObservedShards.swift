@@ -128,9 +128,9 @@ final class ObservedShards: ShardAccess {
 
   func confirm(on shardID: ShardID) async throws(ShardFailure) { try await real.confirm(on: shardID) }
 
-  func vacuum(_ tablets: [TabletID], isFull: Bool, on shardID: ShardID, metadataIndex: UInt64)
+  func maintain(_ tablets: [TabletID], _ upkeep: TabletUpkeep, on shardID: ShardID, metadataIndex: UInt64)
     async throws(ShardFailure) -> [TabletID: String]
-  { try await real.vacuum(tablets, isFull: isFull, on: shardID, metadataIndex: metadataIndex) }
+  { try await real.maintain(tablets, upkeep, on: shardID, metadataIndex: metadataIndex) }
 
   func rollback(_ transactionID: [UInt8], on shardID: ShardID) { real.rollback(transactionID, on: shardID) }
 }
