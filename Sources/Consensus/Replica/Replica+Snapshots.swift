@@ -62,12 +62,13 @@ extension Replica {
       isHoldOverruled = false
       return .max
     }
-    let bound = log.droppable(before: snapshot, keptBytes: configuration.heldBytes)
+    let limit = configuration.heldBytes + machine.expectedBytes
+    let bound = log.droppable(before: snapshot, keptBytes: limit)
     isHoldOverruled = bound >= held
     guard isHoldOverruled else { return held }
     logger.error(
       """
-      operations under way still need entries from \(held) on, but those exceed \(configuration.heldBytes) bytes: \
+      operations under way still need entries from \(held) on, but those exceed \(limit) bytes: \
       the log is compacted up to entry \(bound) anyway
       """)
     return bound + 1

@@ -34,6 +34,8 @@ package protocol StateMachine: AnyObject {
   var appliedIndex: UInt64 { get }
   /// The first entry that must stay in the log for an operation under way; nil if none.
   var heldIndex: UInt64? { get }
+  /// What such operations write into the log themselves. It does not count against `ReplicaConfiguration.heldBytes`.
+  var expectedBytes: Int { get }
   /// Writes the state into a new file at the path; must not block the loop. Returns the last entry that it contains.
   func writeSnapshot(to path: String) async throws -> UInt64
   /// The size of the state in a snapshot's file, if that is compressed.
@@ -47,6 +49,7 @@ package protocol StateMachine: AnyObject {
 extension StateMachine {
   package func applyAtOnce(_ entries: [CommittedEntry]) -> [UInt64]? { nil }
   package var heldIndex: UInt64? { nil }
+  package var expectedBytes: Int { 0 }
   package func stateBytes(inSnapshot path: String) async -> Int? { nil }
   package func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void) { then(nil) }
 }

@@ -9,8 +9,7 @@ package struct DiskSpace: Sendable, Hashable {
     self.totalBytes = totalBytes
   }
 
-  /// A moved tablet takes about this many times its size: its file, the shard's last snapshot and the one being
-  /// written. The log entries are dropped with them.
+  /// A moved tablet takes about this many times its size: its file, a later copy of it, and the log that a split holds.
   private static let copies: UInt64 = 3
 
   /// Space that moves leave free, for the shard's log and for entries already accepted: 5 %, between 64 MiB and 1 GiB.

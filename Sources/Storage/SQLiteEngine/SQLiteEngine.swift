@@ -26,8 +26,8 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var maximumHistoryBytes = 256 << 20
   /// From this size of a load on, followers may copy the leader's file: see `TabletCopies`.
   package var copiedLoadBytes = 16 << 20
-  /// Pages of forks beyond this size go to a file.
-  package var forkMemoryBytes = 64 << 20
+  /// Pages of forks, versions and `LogTail`s beyond this size go to a file.
+  package var pageMemoryBytes = min(max(ProcessMemory.limitBytes / 16, 64 << 20), 256 << 20)
   /// Space that is kept free: enough to apply what is already logged when the disk fills up, including entries that free
   /// space.
   package var reserveBytes = 16 << 20
@@ -124,10 +124,12 @@ package final class SQLiteEngine: StorageEngine {
 
   package init(_ configuration: SQLiteEngineConfiguration) {
     (reserveBytes, copiedLoadBytes) = (configuration.reserveBytes, configuration.copiedLoadBytes)
-    directory = EngineDirectory(configuration, remover)
+    let closer = WorkerThread(name: "closer")
+    let store = PageStore(
+      directory: configuration.directory, memoryBytes: configuration.pageMemoryBytes, closer: closer)
+    directory = EngineDirectory(configuration, remover, store)
     maximumRowBytes = configuration.maximumRowBytes
     maximumSnapshotMilliseconds = configuration.maximumSnapshotMilliseconds
-    let closer = WorkerThread(name: "closer")
     spill = SpillStore(directory: directory.path, thresholdBytes: configuration.changeMemoryBytes, closer: closer)
     workers = WorkerPool(count: configuration.workers)
     keyReads = KeyReads(workers)
@@ -136,7 +138,7 @@ package final class SQLiteEngine: StorageEngine {
     pool = ConnectionPool(
       workers: workers, maximumIdle: configuration.maximumIdleConnections,
       spill: spill, path: { directory.tabletPath($0) })
-    history = ShardHistory(configuration, directory, workers, closer: closer)
+    history = ShardHistory(configuration, directory, workers, store, closer: closer)
   }
 
   package func open() async throws(SQLError) -> EngineState {
@@ -164,6 +166,7 @@ package final class SQLiteEngine: StorageEngine {
       pool.closeIdle(forMilliseconds: Self.idleMilliseconds)
       history.close(unusedSince: Self.time(agoMilliseconds: Self.idleMilliseconds))
       history.dropForks(unusedSince: Self.time(agoMilliseconds: interval))
+      history.store.trim()
       Task { await renewReserve() }
     }
     await renewReserve()

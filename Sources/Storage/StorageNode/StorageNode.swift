@@ -102,6 +102,7 @@ package final class StorageNode {
     let shadows = ShadowKeeper(
       feed: feed, machine: machine, reconciler: reconciler, shardID: configuration.shardID, logger: logger,
       propose: { (payload) async throws(ReplicaError) in try await log.propose(payload) })
+    service.moves.target.shadows = shadows
     machine.onLeadership = { [weak self] isLeader in
       if isLeader { self?.members?.record() }
       reconciler.leadershipChanged(isLeader)
@@ -111,6 +112,10 @@ package final class StorageNode {
       self?.logger.info(isLeader ? "leads the shard" : "no longer leads the shard")
     }
     machine.knownMetadataIndex = { [feed] in feed.index }
+    machine.arrivingBytes = { [feed, shard = configuration.shardID] in
+      feed.image.migrations.open.values.filter { $0.plan.target == shard && $0.phase.needsSource }
+        .reduce(0) { $0 + ($1.snapshot?.lengthBytes ?? 0) }
+    }
     machine.featureLevel = { [feed] in feed.image.featureLevel }
     if let completeStatus { service.completeStatus = completeStatus }
     service.register(on: server)
@@ -127,8 +132,10 @@ package final class StorageNode {
     let (service, shadows) = assemble(
       machine, replica, fullsync: FullsyncGate(configuration.shardID, feed: feed, replica: replica))
     let members = try ShardMembers(configuration, replica: replica, feed: feed)
-    let repair = TabletRepair(service, replica, logger: logger)
-    members.register(at: server, service, repair)
+    let others = OtherReplicas(service: service, replica: replica)
+    let handover = Handover(others, logger: logger)
+    let repair = TabletRepair(others, handover, logger: logger)
+    members.register(at: server, service, handover)
     members.onRemoval = { [weak self] in self?.noteRemoval($0) }
     members.onFailure = { [weak self] in self?.onFailure?($0) }
     replica.onFailure = { [weak self] error in self?.onFailure?("\(error)") }

@@ -75,6 +75,8 @@ package struct StorageNodeConfiguration: Sendable {
     replica.raft.spareIntervalMilliseconds = 10
     replica.applyDelayMilliseconds = 400
     replica.keepsSegmentIndexes = true
+    // A snapshot takes a checkpoint, which writes each changed page twice.
+    replica.snapshotLogBytes = 128 << 20
     tune(&replica)
     return replica
   }

@@ -119,6 +119,30 @@ extension FirstLane {
         try cluster.query("SELECT count(*) FROM moving WHERE v IN (repeat('a', 17000000) || 'b', 'smallb')") == "2")
     }
 
+    @Test("A large table gets its indexes after its rows, in a move and in a split")
+    func lateIndexes() throws {
+      let cluster = try Cluster()
+      let data = ["--data", cluster.data]
+      _ = try cluster.query(
+        """
+        CREATE TABLE moving (id int PRIMARY KEY, n int, tags int[], v text, UNIQUE (id, n)) WITH (shard = 1);
+        CREATE INDEX ON moving USING gin (tags);
+        CREATE INDEX ON moving (n) WHERE n > 5;
+        """)
+      _ = try cluster.query(
+        "INSERT INTO moving SELECT g, g % 10, ARRAY[g % 100], repeat('a', 9000) FROM generate_series(1, 2000) g")
+      for command in [["move", "moving", "--to", "2"], ["split", "moving", "--into", "2"]] {
+        try cluster.kunlog(["table"] + command + data)
+        #expect(try cluster.query("SELECT count(*) FROM moving WHERE tags @> '{7}'") == "20")
+        #expect(try cluster.query("SELECT count(*) FROM moving WHERE n = 7") == "200")
+        try cluster.kunlog(["shard", "verify", "2"] + data)
+      }
+      let logs = try (1...3).map {
+        try String(contentsOfFile: "\(cluster.data)/log/storage-2-\($0).log", encoding: .utf8)
+      }
+      #expect(logs.joined().ranges(of: "building index moving_").count >= 9)
+    }
+
     @Test("TRUNCATE and indexes reach the kept copy, DROP TABLE ends the move, and a way back is called off")
     func definitions() throws {
       let cluster = try Cluster()

@@ -170,6 +170,11 @@ struct DamageTests {
     #expect(replica.status.firstIndex == 40)
     #expect(!replica.isHoldOverruled)
     for number in 101...200 { _ = try await replica.propose("the item with number \(number).") }
+    replica.machine.expectedBytes = 10_000
+    _ = try await replica.takeSnapshot()
+    #expect(!replica.isHoldOverruled)
+    replica.machine.expectedBytes = 0
+    _ = try await replica.propose("one more")
     _ = try await replica.takeSnapshot()
     #expect(replica.isHoldOverruled)
     _ = try await cluster.eventually("a log that begins later") { replica.status.firstIndex > 40 ? true : nil }

@@ -10,6 +10,7 @@ final class ListMachine: StateMachine {
   private(set) var leaderships: [Bool] = []
   private(set) var restores = 0
   var heldIndex: UInt64?
+  var expectedBytes = 0
 
   func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
     var outputs: [UInt64] = []

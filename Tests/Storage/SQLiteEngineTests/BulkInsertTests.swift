@@ -35,6 +35,25 @@ struct BulkInsertTests {
     await fixture.finish()
   }
 
+  @Test("A violation after SQLite has written pages leaves the earlier loads", arguments: [1 << 20, 64 << 20])
+  func lateViolation(memoryBytes: Int) async throws {
+    let fixture = try await EngineFixture.durable { $0.pageMemoryBytes = memoryBytes }
+    let follower = try await EngineFixture.durable()
+    for engine in [fixture, follower] { try await engine.createAccounts(1) }
+    let (id, padding) = (try fixture.begin(), String(repeating: "x", count: 30_000))
+    try await fixture.write(Self.insert, 1, in: id, rows: rows, locksRows: true)
+    var large: [[StoredValue]] = (0..<200).map { [.integer(-1 - $0), .text("name \($0) \(padding)"), .null] }
+    await #expect(throws: EngineFailure.self) {
+      try await fixture.write(Self.insert, 1, in: id, rows: large + [rows[7]], locksRows: true)
+    }
+    large.removeFirst(100)
+    #expect(try await fixture.write(Self.insert, 1, in: id, rows: large, locksRows: true) == 100)
+    try await follower.engine.apply([.changes(try await fixture.commit(id), index: fixture.index)])
+    #expect(try await fixture.readAlone("SELECT count(*) FROM t1", [1]) == [[.integer(300)]])
+    #expect(try await fixture.checksum(1) == follower.checksum(1))
+    for engine in [fixture, follower] { await engine.finish() }
+  }
+
   @Test(
     "A load logs what the recorder would, also for values that SQLite converts", arguments: [true, false],
     [StoredValue.integer(7), .text("7"), .real(7), .blob([7])])

@@ -1,4 +1,5 @@
 import EventLoop
+import Metadata
 import SQLTypes
 import SQLite
 import StorageEngine
@@ -52,6 +53,36 @@ struct ForkCommitTests {
     try await commitFork("INSERT INTO t1 VALUES (?1, printf('%.9000c', 'x'), 0)", 111...115)
     try expectRecovery(rows: 115, sum: 700, fixture)
     await fixture.finish()
+  }
+
+  @Test(
+    "Large commits keep a durable tablet's log out of its file, and older versions as they were",
+    arguments: [1 << 20, 64 << 20])
+  func logTail(memoryBytes: Int) async throws {
+    var replicas: [EngineFixture] = []
+    for _ in 0..<2 {
+      let replica = try await EngineFixture.durable { $0.pageMemoryBytes = memoryBytes }
+      try await replica.createAccounts(1, uniqueName: false)
+      try await replica.checkpoint()
+      replicas.append(replica)
+    }
+    let (leader, follower, tablet) = (replicas[0], replicas[1], TabletID(rawValue: 1))
+    for (sql, rows) in [
+      ("INSERT INTO t1 VALUES (?1, printf('%.90000c', 'x'), 0)", (1...150).map { [StoredValue.integer($0)] }),
+      ("UPDATE t1 SET name = printf('%.100000c', 'y')", []),
+    ] {
+      let (before, older) = (try await follower.checksum(1), try await follower.engine.fix([tablet]))
+      try await follower.engine.apply([.changes(try await leader.writeAlone(sql, 1, rows: rows), index: leader.index)])
+      for replica in replicas { #expect(try FileSystem.size("\(replica.directory)/tablets/t1.sqlite-wal") == 0) }
+      #expect(try await older.checksum(of: tablet) == before)
+      await older.close()
+      #expect(try await leader.checksum(1) == follower.checksum(1))
+    }
+    try await leader.checkpoint()
+    await leader.closeAndRenew()
+    try await leader.open()
+    #expect(try await leader.readAlone("SELECT sum(length(name)) FROM t1", [1]) == [[.integer(15_000_000)]])
+    for replica in replicas { await replica.finish() }
   }
 
   @Test("The logged rows are applied if another commit came first")

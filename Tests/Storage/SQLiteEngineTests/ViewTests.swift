@@ -34,7 +34,7 @@ struct ViewTests {
     "Views agree with a model while the file is checkpointed, pages spill, and commits come out of their order",
     arguments: Share.cases(of: [(seed: UInt64(1), memoryBytes: 64 << 20), (seed: 2, memoryBytes: 32 << 10)]))
   func model(seed: UInt64, memoryBytes: Int) async throws {
-    let fixture = EngineFixture { $0.forkMemoryBytes = memoryBytes }
+    let fixture = EngineFixture { $0.pageMemoryBytes = memoryBytes }
     try await fixture.open()
     try await fixture.createAccounts(1)
     var chance = Chance(state: seed)

@@ -2481,6 +2481,13 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._wantedTabletIds = newValue}
   }
 
+  /// The entry up to which its tablets contain the log. `applied_index` also counts slow entries that are still running.
+  /// Older nodes do not set it.
+  package var effectiveIndex: UInt64 {
+    get {_storage._effectiveIndex}
+    set {_uniqueStorage()._effectiveIndex = newValue}
+  }
+
   /// With `usage`: the processor time of the event loop, and that of the process divided by its cores; 0: unknown.
   package var loopMicroseconds: UInt64 {
     get {_storage._loopMicroseconds}
@@ -5862,7 +5869,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{1}scans\0\u{3}wanted_tablet_ids\0\u{4}\u{4}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{1}scans\0\u{3}wanted_tablet_ids\0\u{3}effective_index\0\u{4}\u{3}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -5887,6 +5894,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _archivedMetadataIndexes: Dictionary<Int64,UInt64> = [:]
     var _scans: Kunlog_Storage_V1_ScanCounts? = nil
     var _wantedTabletIds: [UInt64] = []
+    var _effectiveIndex: UInt64 = 0
     var _loopMicroseconds: UInt64 = 0
     var _microsecondsPerCore: UInt64 = 0
     var _mysql: Kunlog_Storage_V1_MySQLServerStatus? = nil
@@ -5922,6 +5930,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _archivedMetadataIndexes = source._archivedMetadataIndexes
       _scans = source._scans
       _wantedTabletIds = source._wantedTabletIds
+      _effectiveIndex = source._effectiveIndex
       _loopMicroseconds = source._loopMicroseconds
       _microsecondsPerCore = source._microsecondsPerCore
       _mysql = source._mysql
@@ -5965,6 +5974,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 24: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufInt64,SwiftProtobuf.ProtobufUInt64>.self, value: &_storage._archivedMetadataIndexes) }()
         case 25: try { try decoder.decodeSingularMessageField(value: &_storage._scans) }()
         case 26: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._wantedTabletIds) }()
+        case 27: try { try decoder.decodeSingularUInt64Field(value: &_storage._effectiveIndex) }()
         case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._loopMicroseconds) }()
         case 31: try { try decoder.decodeSingularUInt64Field(value: &_storage._microsecondsPerCore) }()
         case 40: try { try decoder.decodeSingularMessageField(value: &_storage._mysql) }()
@@ -6046,6 +6056,9 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if !_storage._wantedTabletIds.isEmpty {
         try visitor.visitPackedUInt64Field(value: _storage._wantedTabletIds, fieldNumber: 26)
       }
+      if _storage._effectiveIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._effectiveIndex, fieldNumber: 27)
+      }
       if _storage._loopMicroseconds != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._loopMicroseconds, fieldNumber: 30)
       }
@@ -6086,6 +6099,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._archivedMetadataIndexes != rhs_storage._archivedMetadataIndexes {return false}
         if _storage._scans != rhs_storage._scans {return false}
         if _storage._wantedTabletIds != rhs_storage._wantedTabletIds {return false}
+        if _storage._effectiveIndex != rhs_storage._effectiveIndex {return false}
         if _storage._loopMicroseconds != rhs_storage._loopMicroseconds {return false}
         if _storage._microsecondsPerCore != rhs_storage._microsecondsPerCore {return false}
         if _storage._mysql != rhs_storage._mysql {return false}

@@ -123,7 +123,7 @@ final class ConnectionPool {
     for handle in connection.handles { (handle.file, handle.version) = (nil, nil) }
     connection.overlays?.endStatement()
     guard connection.isOnForks || connection.life == lives[connection.tablet] ?? 0, !connection.isInTransaction,
-      !connection.isRedefined
+      !connection.isSpent
     else { return close([connection]) }
     connection.idleSince = Loop.roughlyNow
     idle[Key(purpose: connection.purpose, tablet: connection.tablet, schemas: connection.schemas), default: []]

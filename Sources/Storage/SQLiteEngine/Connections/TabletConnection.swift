@@ -22,7 +22,7 @@ package final class TabletConnection: @unchecked Sendable {
     case writer
     /// Applies recorded changes. CHECK constraints are off: they were checked when the statement ran.
     case applier
-    /// Runs a `BulkLoad`: it checks constraints, and records nothing.
+    /// Runs a `BulkLoad`: it checks constraints, records nothing, and cannot roll back.
     case loader
     /// Runs queries on forks whose committed rows are in a `RowStore`.
     case merger
@@ -45,8 +45,8 @@ package final class TabletConnection: @unchecked Sendable {
   let places = RowLocking.Places()
   /// The definitions that changes which are applied name by place.
   var definitions: [TabletRedefinition] = []
-  /// Whether a transaction has altered a table here: then the connection is not reused.
-  private(set) var isRedefined = false
+  /// It is not reused, as after a transaction has altered a table here.
+  var isSpent = false
   /// nil once closed.
   private var openDatabase: SQLiteDatabase?
   /// nil: PostgreSQL's functions are not registered.
@@ -103,7 +103,7 @@ package final class TabletConnection: @unchecked Sendable {
           "a statement cannot read more than \(Self.maximumAttached + 1) tablets at once on a shard"))
     }
     var options = Self.options(purpose)
-    (options.journalMode, options.fileSystem) = ("DELETE", ForkHandle.fileSystem)
+    (options.journalMode, options.fileSystem) = (purpose == .loader ? "OFF" : "DELETE", ForkHandle.fileSystem)
     let handles = forks.map { ForkHandle($0.file, version: $0.version) }
     let opened = ForkHandle.offering(handles) {
       Result { () throws(SQLiteError) in
@@ -125,11 +125,16 @@ package final class TabletConnection: @unchecked Sendable {
   }
 
   static let cacheKilobytes = 256
+  static let busyMilliseconds = 10_000
+
+  func setCache(bytes: Int = cacheKilobytes << 10) throws(EngineFailure) {
+    try execute(["PRAGMA cache_size = -\(bytes >> 10)"])
+  }
 
   private static func options(_ purpose: Purpose) -> SQLiteDatabase.Options {
     var options = SQLiteDatabase.Options()
     options.cacheKilobytes = cacheKilobytes
-    options.busyTimeoutMilliseconds = 10_000
+    options.busyTimeoutMilliseconds = busyMilliseconds
     options.statementCacheSize = 32
     return options
   }
@@ -199,7 +204,7 @@ package final class TabletConnection: @unchecked Sendable {
 
   /// Runs statements that change the schema, and forgets what was read of it.
   func changeSchema<Value>(_ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
-    isRedefined = true
+    isSpent = true
     forgetStatements()
     defer {
       forgetStatements()
@@ -418,12 +423,6 @@ package final class TabletConnection: @unchecked Sendable {
   package func beginSnapshot() throws(EngineFailure) {
     try run("BEGIN")
     _ = try appliedIndex()
-  }
-
-  /// Moves the write-ahead log into the file; false if a reader holds a part back. Nobody may write meanwhile.
-  func checkpointWhole() throws(EngineFailure) -> Bool {
-    let database = try database()
-    return try checked { () throws(SQLiteError) in try database.checkpointWhole() }
   }
 
   /// Escapes a path for a `file:` URI.

@@ -24,6 +24,7 @@ final class DurableFiles: Sendable {
   private static let pagesPerStep = 128
 
   let journal: PageJournal
+  private let logTails: PageStore
   private let directory: String
   private let syncer: SQLiteEngineConfiguration.Sync
   /// By path. Each must outlast its connections, because it knows which pages are in the journal.
@@ -34,8 +35,8 @@ final class DurableFiles: Sendable {
 
   var manifestPath: String { "\(directory)/MANIFEST" }
 
-  init(directory: String, _ remover: FileRemover, sync: @escaping SQLiteEngineConfiguration.Sync) {
-    (self.directory, syncer) = (directory, sync)
+  init(_ configuration: SQLiteEngineConfiguration, _ remover: FileRemover, logTails: PageStore) {
+    (directory, syncer, self.logTails) = (configuration.directory, configuration.sync, logTails)
     journal = PageJournal(directory: "\(directory)/journal", remover)
   }
 
@@ -49,11 +50,15 @@ final class DurableFiles: Sendable {
   /// See `TabletPages.seal`.
   @discardableResult
   func seal(_ path: String) throws(FileError) -> TabletPages.Sealed {
-    if let pages = protected.withLock({ $0[path] }) { return pages.seal(journal) }
+    if let pages = protected.withLock({ $0[path] }) {
+      if !FileSystem.exists(path + "-wal") { pages.logTail.drop() }
+      return pages.seal(journal)
+    }
     let file = try RawTabletFile(path)
     defer { withExtendedLifetime(file) {} }
     guard let pages = TabletPages.of(descriptor: file.descriptor) else { throw FileError("examine", path) }
     protected.withLock { $0[path] = pages }
+    pages.logTail.allow(in: logTails)
     return pages.seal(journal)
   }
 

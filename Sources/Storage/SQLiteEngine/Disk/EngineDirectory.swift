@@ -37,9 +37,9 @@ package struct EngineDirectory: Sendable {
   var restoring: String { "\(path)/restoring" }
   var formatPath: String { "\(path)/FORMAT" }
 
-  init(_ configuration: SQLiteEngineConfiguration, _ remover: FileRemover) {
+  init(_ configuration: SQLiteEngineConfiguration, _ remover: FileRemover, _ store: PageStore) {
     (path, checkWriteBack) = (configuration.directory, configuration.checkWriteBack)
-    durable = DurableFiles(directory: path, remover, sync: configuration.sync)
+    durable = DurableFiles(configuration, remover, logTails: store)
   }
 
   // MARK: Names

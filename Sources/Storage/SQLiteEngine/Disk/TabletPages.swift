@@ -31,6 +31,7 @@ final class TabletPages: Sendable {
 
   let identity: PageCache.File
   let hasChecksums: Bool
+  let logTail = LogTail()
   private let state: Mutex<State>
   private let watchers = Mutex<[Weak<PageSource>]>([])
 

@@ -41,6 +41,8 @@ final class PageFile: @unchecked Sendable {
   private(set) var stamp: UInt64
   /// It may hold half a transaction, and must not be used again.
   var isDamaged = false
+  /// During `trying`: what the written pages were before. nil: not this file's own.
+  private var replaced: [Number: PageStore.Page?]?
 
   init(_ base: TabletVersion) {
     self.base = base
@@ -95,7 +97,10 @@ final class PageFile: @unchecked Sendable {
     if pages.isEmpty { pages = Dictionary(minimumCapacity: 4) }
     size = max(size, start + count)
     let result = forEachPage(start, count) { number, offset, count, done in
-      let known = pages[Number(number)]
+      var known = pages[Number(number)]
+      if replaced != nil, replaced?.index(forKey: Number(number)) == nil {
+        replaced?.updateValue(known.take(), forKey: Number(number))
+      }
       guard let page = known ?? store.page() else { return SQLITE_FULL }
       if known == nil { pages[Number(number)] = page }
       return page.write(bytes + done, offset: offset, count: count) ? SQLITE_OK : SQLITE_FULL
@@ -103,6 +108,21 @@ final class PageFile: @unchecked Sendable {
     if result != SQLITE_OK { isDamaged = true }
     return result
   }
+
+  /// Undoes the body's writes unless it succeeds. Unlike a rollback journal, this copies no page. The file must have a version.
+  func trying<Value>(_ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
+    let before = (size, stamp, isDamaged)
+    replaced = [:]
+    defer { replaced = nil }
+    do throws(EngineFailure) { return try body() } catch {
+      for (number, page) in replaced ?? [:] { pages[number] = page }
+      (size, stamp, isDamaged) = before
+      throw error
+    }
+  }
+
+  /// Frees a written page, numbered from 1.
+  func discard(_ page: Int) { (pages[Number(page - 1)], isDamaged) = (nil, true) }
 
   func truncate(to newSize: Int) {
     for number in stride(

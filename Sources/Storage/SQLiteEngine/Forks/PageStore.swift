@@ -2,7 +2,7 @@ import EventLoop
 import StorageEngine
 import Synchronization
 
-/// Holds the pages of forks and versions: in memory up to a limit, and in a file without a name beyond it.
+/// Holds the pages of forks, versions and `LogTail`s: in memory up to a limit, and in a file without a name beyond it.
 final class PageStore: Sendable {
   /// SQLite's default, which all tablets have.
   static let pageBytes = 4096
@@ -49,33 +49,22 @@ final class PageStore: Sendable {
   /// Freeing this many pages takes about a millisecond.
   private static let manyPages = 4096
 
-  private static let maximumSpare = 64
-
   private let file: SlotFile
   private let closer: WorkerThread
-  private let maximumPages: Int
-  private let pagesInMemory = Atomic(0)
-  /// The addresses of freed pages. Each write needs several for a moment, and malloc is slow for their size.
-  private let spare = Mutex<[UInt]>([])
+  private let memory: PageMemory
 
   init(directory: String, memoryBytes: Int, closer: WorkerThread) {
     file = SlotFile(path: "\(directory)/PAGES", slotBytes: Self.pageBytes, closer: closer)
     self.closer = closer
-    maximumPages = memoryBytes / Self.pageBytes
+    memory = PageMemory(bytes: memoryBytes)
   }
-
-  deinit { for address in spare.withLock({ $0 }) { UnsafeMutableRawPointer(bitPattern: address)?.deallocate() } }
 
   /// Whether reading a page may wait for the disk.
   var hasSpilled: Bool { file.isInUse }
 
   /// A new page; nil if the file cannot be created.
   func page() -> Page? {
-    if pagesInMemory.add(1, ordering: .relaxed).newValue <= maximumPages {
-      let freed = spare.withLock { $0.popLast() }.flatMap { UnsafeMutableRawPointer(bitPattern: $0) }
-      return Page(.memory(freed ?? .allocate(byteCount: Self.pageBytes, alignment: 8)), in: self)
-    }
-    pagesInMemory.subtract(1, ordering: .relaxed)
+    if let page = memory.take() { return Page(.memory(page), in: self) }
     return file.take().map { Page(.file($0), in: self) }
   }
 
@@ -88,17 +77,12 @@ final class PageStore: Sendable {
     closer.post { handed.withLock { $0 = [:] } }
   }
 
+  /// See `PageMemory.trim`.
+  func trim() { closer.post { [memory] in memory.trim() } }
+
   private func free(_ place: Place) {
     switch place {
-    case .memory(let page):
-      let address = UInt(bitPattern: page)
-      let isKept = spare.withLock {
-        guard $0.count < Self.maximumSpare else { return false }
-        $0.append(address)
-        return true
-      }
-      if !isKept { page.deallocate() }
-      pagesInMemory.subtract(1, ordering: .relaxed)
+    case .memory(let page): memory.free(page)
     case .file(let slot): file.free(slot)
     }
   }

@@ -7,7 +7,7 @@ import SQLite
 /// - It first tells the file's `PageSource`s when a page or the write-ahead log is overwritten.
 /// - It reads through the `PageCache`.
 /// - It sets and checks each page's `PageChecksum`.
-/// - It finds and puts pages where `TabletPages` says.
+/// - It finds and puts pages where `TabletPages` and its `LogTail` say.
 enum WatchedFiles {
   typealias File = UnsafeMutablePointer<sqlite3_file>
 
@@ -97,6 +97,7 @@ enum WatchedFiles {
         ?? WatchedFiles.write(bytes!, to: file!, at: Int(offset), count: Int(count))
     }
     methods.xTruncate = { WatchedFiles.truncate($0!, to: Int($1)) }
+    if isLog { methods.xFileSize = { WatchedFiles.size(ofLog: $0!, into: $1!) } }
     var cached = pages.identity
     cached.isLog = isLog
     let added = addition(of: file)
@@ -160,9 +161,21 @@ enum WatchedFiles {
     if !added.pointee.isLog, let slot = added.pointee.pages.slot(of: UInt32(offset / pageBytes + 1)) {
       return slot.read(into: bytes, offset: offset % pageBytes, count: count)
     }
+    if added.pointee.isLog, let result = added.pointee.pages.logTail.read(into: bytes, at: offset, count: count) {
+      return result
+    }
     let result = added.pointee.original.pointee.xRead(file, bytes, Int32(count), sqlite3_int64(offset))
     // SQLITE_IOERR_CORRUPTFS: the disk cannot read it.
     return result == SQLITE_IOERR | 33 << 8 ? SQLITE_CORRUPT : result
+  }
+
+  private static func size(ofLog log: File, into size: UnsafeMutablePointer<sqlite3_int64>) -> Int32 {
+    let result = addition(of: log).pointee.original.pointee.xFileSize(log, size)
+    // A shorter file is a new one, after the last connection has deleted the log.
+    if size.pointee >= LogTail.start, let tail = pages(of: log).logTail.sizeBytes {
+      size.pointee = sqlite3_int64(LogTail.start + tail)
+    }
+    return result
   }
 
   // MARK: Writing
@@ -188,7 +201,9 @@ enum WatchedFiles {
     // SQLite writes a page in one piece, because it never syncs.
     let frames = first..<(added.pointee.hasChecksums ? WALFormat.frame(at: offset + count) : first)
     for frame in frames { PageChecksum.set(in: bytes + (WALFormat.offset(ofPageIn: frame) - offset), at: frame) }
-    let result = added.pointee.original.pointee.xWrite(log, bytes, Int32(count), sqlite3_int64(offset))
+    let result = added.pointee.pages.logTail.write(bytes, at: offset, count: count) {
+      added.pointee.original.pointee.xWrite(log, bytes, Int32($0), sqlite3_int64(offset))
+    }
     for frame in frames { PageChecksum.clear(in: bytes + (WALFormat.offset(ofPageIn: frame) - offset)) }
     return result
   }
@@ -223,8 +238,12 @@ enum WatchedFiles {
     defer { PageCache.invalidate(added.pointee.cached) }
     guard added.pointee.isLog else { return extend(file, toPages: size / pageBytes) }
     if size == 0 { willRestart(file) }
-    return added.pointee.original.pointee.xTruncate(file, sqlite3_int64(size))
+    let inFile = added.pointee.pages.logTail.sizeBytes == nil ? size : min(size, LogTail.start)
+    return added.pointee.original.pointee.xTruncate(file, sqlite3_int64(inFile))
   }
 
-  private static func willRestart(_ log: File) { for source in pages(of: log).sources { source.willRestartLog() } }
+  private static func willRestart(_ log: File) {
+    for source in pages(of: log).sources { source.willRestartLog() }
+    pages(of: log).logTail.drop()
+  }
 }

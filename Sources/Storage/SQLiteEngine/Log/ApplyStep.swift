@@ -15,6 +15,8 @@ struct ApplyStep: Sendable {
     var conflicts: [TabletID: Int] = [:]
     /// The changesets that have altered their tables, by the index of their entry.
     var alterations: [UInt64: [TabletID: ShardHistory.Alteration]] = [:]
+    /// Appliers whose write-ahead logs a `ForkCommit` has made long.
+    var toCheckpoint: [TabletConnection] = []
   }
 
   /// Commits each tablet once. Blocks.
@@ -26,15 +28,19 @@ struct ApplyStep: Sendable {
     defer {
       for (applier, _) in open.values { applier.rollBack() }
       for applier in widened.values {
-        try? applier.execute(["PRAGMA cache_size = -\(TabletConnection.cacheKilobytes)", "PRAGMA temp_store = FILE"])
+        try? applier.setCache()
+        try? applier.execute(["PRAGMA temp_store = FILE"])
       }
     }
     for step in steps {
       let (applier, changeset, index) = (step.applier, step.changeset, step.index)
-      if step.fork?.write(through: index, applier) == true { continue }
+      if step.fork?.write(through: index, applier) == true {
+        if applier.log?.noteCommitOnWorker() == true { outcome.toCheckpoint.append(applier) }
+        continue
+      }
       // Many rows come back to the same pages of an index. A small cache would write and read those again each time.
       if changeset.bytes.count >= 32 << 10, widened.updateValue(applier, forKey: applier.tablet) == nil {
-        try applier.execute(["PRAGMA cache_size = -32768"])
+        try applier.setCache(bytes: 32 << 20)
         // Each `BulkInsert` copies the pages that it changes to a temporary file. Only a definition needs such files to sort.
         if open[applier.tablet] == nil, steps.allSatisfy(\.changeset.definitions.isEmpty) {
           try applier.execute(["PRAGMA temp_store = MEMORY"])

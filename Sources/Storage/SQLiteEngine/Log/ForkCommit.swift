@@ -12,6 +12,8 @@ import StorageEngine
 struct ForkCommit: Sendable {
   /// More are written on a worker.
   private static let briefPages = 28
+  /// Nobody reads a larger fork any more, so it gives up its pages as the log takes them.
+  private static let keptPages = 1024
   /// The database's size and free pages in its header. Rows change nothing else in the first page that matters to a file
   /// with a write-ahead log.
   private static let spaceFields = 28..<40
@@ -38,17 +40,14 @@ struct ForkCommit: Sendable {
     return append(through: index, to: log, after: base.commitCount)
   }
 
-  /// The same on a worker, with a checkpoint if one is due.
+  /// The same on a worker.
   func write(through index: UInt64, _ connection: TabletConnection) -> Bool {
     if connection.log == nil { connection.log = WriteAheadLog(connection) }
     guard let log = connection.log else { return false }
     // Only SQLite starts the log, which it does for this commit of an unchanged page.
     let restarts = log.mayRestart
-    guard !restarts || (try? connection.run("PRAGMA user_version = 0")) != nil,
-      append(through: index, to: log, after: base.commitCount &+ (restarts ? 1 : 0))
-    else { return false }
-    if log.noteCommitOnWorker() { sqlite3_wal_checkpoint(connection.handle, "main") }
-    return true
+    guard !restarts || (try? connection.run("PRAGMA user_version = 0")) != nil else { return false }
+    return append(through: index, to: log, after: base.commitCount &+ (restarts ? 1 : 0))
   }
 
   private func append(through index: UInt64, to log: WriteAheadLog, after commitCount: UInt32) -> Bool {
@@ -66,6 +65,7 @@ struct ForkCommit: Sendable {
     let isWritten = log.append(pages, pageCount: UInt32(pageCount), after: commitCount) { page, bytes in
       guard file.read(into: bytes, at: Int(page - 1) * PageStore.pageBytes, count: PageStore.pageBytes) == SQLITE_OK
       else { return false }
+      if pages.count > Self.keptPages { file.discard(Int(page)) }
       // Unlike a fork, the file has a write-ahead log.
       if page == 1 { bytes.storeBytes(of: 0x0202, toByteOffset: 18, as: UInt16.self) }
       return page != descriptionPage

@@ -75,7 +75,7 @@ extension SQLiteEngine {
         notingChanges.remove(tablet)
       }
       await fixForSnapshots(indexes.keys, acceptance)
-      outcome = try await perform(steps)
+      outcome = try await perform(exchange(&steps, with: []))
     } catch {
       pool.close(Array(appliers.values))
       resumed.formUnion(ended.map(\.id))
@@ -87,11 +87,15 @@ extension SQLiteEngine {
       try await readDefinition(of: tablet)
     }
     highestIndex = max(highestIndex, indexes.values.max() ?? 0)
-    for connection in appliers.values { pool.give(connection) }
     for transaction in ended {
       transactions[transaction.id] = nil
       free(transaction)
     }
+    // Only now, or the version before the commit would get a copy of each page. If it fails, the next commit tries again.
+    for applier in outcome.toCheckpoint {
+      _ = try? await work(writing: [applier.tablet]) { () throws(EngineFailure) in try applier.checkpointWhole() }
+    }
+    for connection in appliers.values { pool.give(connection) }
   }
 
   private func steps(
@@ -165,6 +169,9 @@ extension SQLiteEngine {
     await fixForSnapshots([id], acceptance)
     switch change {
     case .create(_, let table, let indexes, let generation):
+      // A move that begins anew replaces its tablet.
+      await abandonShadow(of: id)
+      notingChanges.remove(id)
       pool.retire(id)
       tablets[id] = try await work { [maker, directory, isDurable] () throws(EngineFailure) in
         let summary = try maker.create(id, table, indexes: indexes, generation: generation, index: index)
@@ -282,11 +289,10 @@ extension SQLiteEngine {
       let connection = try TabletConnection(path: path, tablet: id, purpose: .applier)
       defer { connection.close() }
       // SQLite also sorts the keys of a new index within this memory.
-      try connection.run("PRAGMA cache_size = -32768")
+      try connection.setCache(bytes: 32 << 20)
       try connection.run("BEGIN IMMEDIATE")
       let result = try body(connection)
-      try connection.setAppliedIndex(index)
-      try connection.run("COMMIT")
+      try connection.commit(through: index)
       return result
     }
     contains(id, through: index)

@@ -1,6 +1,7 @@
 import CSQLite
 import EventLoop
 import SQLTypes
+import SQLite
 import StorageEngine
 
 /// The write-ahead log of a tablet's file, for a connection that commits to it.
@@ -107,6 +108,23 @@ extension TabletConnection {
     try commitToFile()
   }
 
+  /// Moves the write-ahead log into the file, without waiting; false if a reader holds a part back. Nobody may write meanwhile.
+  func checkpointWhole() throws(EngineFailure) -> Bool {
+    let database = try database()
+    defer { dropLogTail() }
+    return try checked { () throws(SQLiteError) in try database.checkpointWhole() }
+  }
+
+  /// Frees the `LogTail` unless somebody reads the log. Then its next restart does.
+  private func dropLogTail() {
+    var file: WatchedFiles.File?
+    sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, &file)
+    guard let file, WatchedFiles.pages(of: file).logTail.sizeBytes != nil else { return }
+    sqlite3_busy_timeout(handle, 0)
+    sqlite3_wal_checkpoint_v2(handle, "main", SQLITE_CHECKPOINT_TRUNCATE, nil, nil)
+    sqlite3_busy_timeout(handle, Int32(Self.busyMilliseconds))
+  }
+
   func commitToFile() throws(EngineFailure) {
     if log == nil { log = WriteAheadLog(self) }
     guard let log else { return try run("COMMIT") }
@@ -114,7 +132,10 @@ extension TabletConnection {
     WatchedFiles.batchingFrames(of: log.file) {
       do throws(EngineFailure) { try run("COMMIT") } catch { failure = error }
     }
-    if !LoopActor.isCurrent { log.noteCommitOnWorker() }
+    if !LoopActor.isCurrent {
+      log.noteCommitOnWorker()
+      dropLogTail()
+    }
     // The progress handler is also called after the last step.
     if let failure, failure.error.sqlState != .queryCanceled || isInTransaction { throw failure }
   }

@@ -54,7 +54,8 @@ struct CopiedAlteration: Sendable {
       throw EngineFailure(error: SQLError(error))
     }
     let connection = try TabletConnection(path: path, tablet: former.id, purpose: .applier)
-    try connection.execute(["PRAGMA cache_size = -32768", "BEGIN IMMEDIATE"])
+    try connection.setCache(bytes: 32 << 20)
+    try connection.run("BEGIN IMMEDIATE")
     let (insert, rows) = (try connection.prepare(connection.tableColumns().insertText), version.rows(RowSearch()))
     while let row = try connection.overlaying({ () throws(SQLError) in try rows.next() }) {
       try connection.checked { () throws(SQLiteError) in try insert.run(row) }

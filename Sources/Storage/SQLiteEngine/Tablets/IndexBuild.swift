@@ -94,10 +94,10 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
 
   func open(_ maker: TabletMaker) throws(EngineFailure) {
     writer = try TabletConnection(path: path, tablet: id, purpose: .applier)
-    try writer?.run("PRAGMA cache_size = -16384")
+    try writer?.setCache(bytes: 16 << 20)
     let connection = try start.take()?.connection(spill)
     // SQLite sorts runs of this size as linked lists, so larger ones are slower.
-    try connection?.run("PRAGMA cache_size = -4096")
+    try connection?.setCache(bytes: 4 << 20)
     reader.withLock { $0 = connection }
   }
 

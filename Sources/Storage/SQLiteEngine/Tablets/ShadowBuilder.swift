@@ -141,10 +141,10 @@ final class ShadowBuilder {
     return try await job { [work] () throws(EngineFailure) in (try work.step(rows: limit), work.rows, work.isCopied) }
   }
 
-  /// Rests for a third of the time that was worked, and longer if the loop is late: then statements wait too.
+  /// Rests if the loop is late, because statements then wait too. A copy also rests for a third of the time that it has worked.
   private func rest(since begun: UInt64) async throws {
     let worked = Int((Loop.now - begun) / 1_000_000)
-    let pause = max(1, min(50, worked / 3))
+    let pause = file == nil ? 1 : max(1, min(50, worked / 3))
     let start = Loop.now
     try await loopSleep(milliseconds: pause)
     let late = Int((Loop.now - start) / 1_000_000) - pause

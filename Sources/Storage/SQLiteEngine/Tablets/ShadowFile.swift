@@ -76,7 +76,7 @@ final class ShadowFile: ShadowWork, @unchecked Sendable {
     }
     let connection = try TabletConnection(path: path, tablet: id, purpose: .applier)
     self.connection = connection
-    try connection.run("PRAGMA cache_size = \(-Self.cacheKilobytes)")
+    try connection.setCache(bytes: Self.cacheKilobytes << 10)
     try connection.attach(file: presentPath, as: "present")
   }
 

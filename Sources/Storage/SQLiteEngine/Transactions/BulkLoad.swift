@@ -7,6 +7,9 @@ import TabletSQL
 /// A plain INSERT of many complete rows. Its parameters are its changes, so it needs no `ChangeRecorder`, whose triggers
 /// would double SQLite's work. The changes are applied to the fork as a follower applies them, but with CHECK constraints.
 struct BulkLoad: Sendable {
+  /// Enough for the inner pages of large indexes.
+  private static let cacheBytes = 8 << 20
+
   private let fragment: ShardFragment
 
   init?(_ fragment: ShardFragment) {
@@ -17,18 +20,25 @@ struct BulkLoad: Sendable {
     self.fragment = fragment
   }
 
-  /// Blocks. nil: the fork is as it was, and the statement must run row by row, which also finds a row that is refused.
-  func run(on loader: TabletConnection, _ session: ShardSession, locksRows: Bool)
+  /// Blocks. Unless it succeeds, the fork is as it was and the loader is spent. nil: the statement must run row by row, which
+  /// also finds a row that is refused.
+  func run(on loader: TabletConnection, _ file: PageFile, _ session: ShardSession, locksRows: Bool)
     -> Result<ForkWrite, ForkWrite.Failure>?
   {
     loader.setSession(session)
     do throws(EngineFailure) {
-      return try loader.inTransaction { () throws(EngineFailure) in
-        guard let changes = try changes(on: loader).map(LargeBytes.init) else { return nil }
-        try apply(changes, on: loader)
-        return .success(try ForkWrite(inserts: changes, of: fragment, on: loader, locksRows: locksRows))
+      guard let changes = try changes(on: loader).map(LargeBytes.init) else { return nil }
+      try loader.setCache(bytes: Self.cacheBytes)
+      defer { try? loader.setCache() }
+      return try file.trying { () throws(EngineFailure) in
+        try loader.inTransaction { () throws(EngineFailure) in
+          try apply(changes, on: loader)
+          return .success(try ForkWrite(inserts: changes, of: fragment, on: loader, locksRows: locksRows))
+        }
       }
     } catch {
+      // Without a journal, SQLite's state after a rollback is undefined.
+      loader.isSpent = true
       return error.isRefusal ? nil : .failure(ForkWrite.Failure(cause: error, rows: []))
     }
   }

@@ -88,7 +88,9 @@ struct ForkWriter {
     if forks[0].version == nil, let load = BulkLoad(fragment) {
       let loader = try await engine.pool.take(.loader, forks)
       defer { engine.pool.give(loader) }
-      let outcome = try await engine.job(transaction, loader) { load.run(on: loader, session, locksRows: locksRows) }
+      let outcome = try await engine.job(transaction, loader) {
+        load.run(on: loader, forks[0].file, session, locksRows: locksRows)
+      }
       if let outcome { return outcome }
     }
     let connection = try await engine.pool.take(.writer, forks)

@@ -62,9 +62,9 @@ final class ShardHistory {
 
   init(
     _ configuration: SQLiteEngineConfiguration, _ directory: EngineDirectory, _ workers: WorkerPool,
-    closer: WorkerThread
+    _ store: PageStore, closer: WorkerThread
   ) {
-    store = PageStore(directory: directory.path, memoryBytes: configuration.forkMemoryBytes, closer: closer)
+    self.store = store
     maximumOpen = configuration.maximumOpenTablets
     maximumBytes = configuration.maximumHistoryBytes
     sources = PageSource.Maker(directory: directory, store: store, closer: closer, damage: damage)

@@ -10,7 +10,9 @@ import StorageEngine
 final class ShardCheckpoints {
   private static let lookMilliseconds = 5000
   /// A checkpoint that syncs waits for a pause in the log, but no longer than so many looks. A start replays that much work.
-  private static let looksPerSync = 6
+  private static let looksPerSync = 6...12
+  /// Within that range, the next one comes after this multiple of the time that the last one took.
+  private static let restFactor = 10
   /// Most entries between two checkpoints that do not sync.
   private static let entriesWithoutSync: UInt64 = 4096
   /// How long a new replica waits for the metadata, once.
@@ -24,7 +26,7 @@ final class ShardCheckpoints {
   /// Whether no replica has the tablets that this one has lost.
   var areLostEverywhere = false
   /// The first look takes a checkpoint, so that one crash after another does not repeat the same entries.
-  private var lastLook = (index: UInt64(0), count: ShardCheckpoints.looksPerSync)
+  private var lastLook = (index: UInt64(0), left: 0)
   private var isTaking = false
   private var hasAwaitedLevel = false
   /// Held during a checkpoint, and during a snapshot that is one.
@@ -55,7 +57,7 @@ final class ShardCheckpoints {
   private func followFeatureLevel() -> Bool {
     guard !engine.isDurable, machine.featureLevel() >= FeatureLevel.durableTablets else { return false }
     engine.makeDurable()
-    lastLook.count = Self.looksPerSync
+    lastLook.left = 0
     return engine.isDurable
   }
 
@@ -84,8 +86,8 @@ final class ShardCheckpoints {
   private func look() {
     followFeatureLevel()
     let isPause = lastLook.index == machine.appliedIndex
-    lastLook = (machine.appliedIndex, lastLook.count + 1)
-    if !engine.isDurable || isPause || lastLook.count >= Self.looksPerSync { takeSoon() }
+    lastLook = (machine.appliedIndex, lastLook.left - 1)
+    if !engine.isDurable || isPause || lastLook.left <= 0 { takeSoon() }
   }
 
   private var isDue: Bool { machine.appliedIndex > index || engine.hasUnsyncedChanges }
@@ -106,7 +108,8 @@ final class ShardCheckpoints {
         let (reached, state) = (machine.appliedIndex, machine.state)
         // The parts of a transaction are replayed, so that it is known where they begin.
         guard isDue, state.parts.isEmpty, !state.hasSpilled else { return }
-        lastLook.count = 0
+        let begun = beginSync()
+        defer { rest(since: begun) }
         try await engine.checkpoint(
           at: reached, nodeState: { () async throws(SQLError) in try await self.encoded(state) }, onFixed: resume)
         index = max(index, reached)
@@ -117,6 +120,16 @@ final class ShardCheckpoints {
       // A missing checkpoint only makes the next start slower.
       logger.warning("no checkpoint at \(machine.appliedIndex): \(error)")
     }
+  }
+
+  private func beginSync() -> UInt64 {
+    lastLook.left = Self.looksPerSync.upperBound
+    return Loop.now
+  }
+
+  private func rest(since begun: UInt64) {
+    let looks = Int((Loop.now - begun) / 1_000_000) * Self.restFactor / Self.lookMilliseconds
+    lastLook.left = min(max(looks, Self.looksPerSync.lowerBound), Self.looksPerSync.upperBound)
   }
 
   /// Encodes the state on a worker thread: thousands of transactions take milliseconds.
@@ -139,7 +152,9 @@ final class ShardCheckpoints {
     do {
       defer { turn.leave() }
       reached = try await snapshot { (index, nodeState, onFixed) async throws(SQLError) in
-        (isDurable, lastLook.count) = (engine.isDurable, 0)
+        let begun = beginSync()
+        defer { rest(since: begun) }
+        isDurable = engine.isDurable
         try await engine.writeSnapshot(
           to: path, index: index, nodeState: nodeState, isCompressed: machine.featureLevel() >= FeatureLevel.compaction,
           onFixed: onFixed)

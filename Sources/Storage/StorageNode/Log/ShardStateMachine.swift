@@ -74,6 +74,8 @@ package final class ShardStateMachine: StateMachine {
   let applied = WakeUp()
   /// The first entries that moves and backups still need, see `StateMachine.heldIndex`.
   var neededIndexes: [@LoopActor () -> UInt64?] = []
+  /// The size of the tablets that are arriving.
+  var arrivingBytes: @LoopActor () -> UInt64 = { 0 }
   /// The last record of the metadata log that this node has.
   var knownMetadataIndex: @LoopActor () -> UInt64 = { 0 }
   /// The cluster's, as far as this node knows.
@@ -124,6 +126,8 @@ package final class ShardStateMachine: StateMachine {
   // MARK: StateMachine
 
   package var heldIndex: UInt64? { neededIndexes.compactMap { $0() }.min() }
+  /// A split reads the log from before its own rows. The entries that hold them are a little larger.
+  package var expectedBytes: Int { Int(clamping: arrivingBytes()) / 8 * 9 }
 
   /// Entries whose effects are in the state, and what remains to be done for them.
   private struct Batch {
@@ -238,6 +242,9 @@ package final class ShardStateMachine: StateMachine {
   }
 
   func isEffective(_ index: UInt64) -> Bool { underWay[index] == nil }
+
+  /// The first applied entry that has not taken effect.
+  var firstUnderWay: UInt64? { underWay.keys.min() }
 
   /// Waits for an entry that the engine applies in the background, and then calls its waiters.
   private func follow(_ index: UInt64) {

@@ -26,6 +26,8 @@ final class MoveTarget {
   private var leaders: [ShardID: NodeID] = [:]
   private(set) var arrivedBytes: UInt64 = 0
   private var room: RoomWatch!
+  /// Set before the first step.
+  weak var shadows: ShadowKeeper?
 
   init(
     configuration: StorageNodeConfiguration, feed: any MetadataFeed, machine: ShardStateMachine,
@@ -93,11 +95,12 @@ final class MoveTarget {
       })
     defer { reader.cancel() }
     let desk = ArrivalDesk(migration, machine, replica, isPaced: migration.plan.options.isThrottled)
+    let indexes: ArrivalIndexes
     do throws(RPCError) {
       guard let first = try await reader.next(), first.hasTablet else {
         throw RPCError(.dataLoss, "the snapshot's rows begin without their tablet")
       }
-      if arrival(migration) == nil { try await begin(desk, first, snapshot, migration.arrivingTablet) }
+      indexes = try await begin(desk, first, snapshot)
       try await take(reader, desk, snapshot, progress)
     } catch {
       try? await desk.settled()
@@ -108,6 +111,7 @@ final class MoveTarget {
       default: throw MoveFailure("\(error)")
       }
     }
+    try await complete(indexes, migration)
     try await desk.propose(.loaded)
     try await desk.settled()
     guard arrival(migration)?.isLoaded == true else { throw MoveFailure("the rows were begun anew meanwhile") }
@@ -115,22 +119,46 @@ final class MoveTarget {
     return MoveStepResult(shardIndex: snapshot.shardIndex, lengthBytes: progress.bytes)
   }
 
-  private func begin(
-    _ desk: ArrivalDesk, _ first: Kunlog_Storage_V1_ReadRowsResponse, _ snapshot: MigrationSnapshot, _ id: TabletID
-  ) async throws(RPCError) {
+  private func isCurrent(_ migration: Migration) -> Bool {
+    feed.image.migrations.open[migration.plan.id]?.attempt == migration.attempt
+  }
+
+  /// Creates the tablet, unless an earlier call has.
+  private func begin(_ desk: ArrivalDesk, _ first: Kunlog_Storage_V1_ReadRowsResponse, _ snapshot: MigrationSnapshot)
+    async throws(RPCError) -> ArrivalIndexes
+  {
+    let migration = desk.migration
     do {
-      let change = try TabletChangeCoding.create(id, first.tablet)
-      guard feed.image.migrations.open[desk.migration.plan.id]?.attempt == desk.migration.attempt else {
-        throw MoveFailure("the attempt is over")
-      }
+      let indexes = try ArrivalIndexes(
+        TabletChangeCoding.create(migration.arrivingTablet, first.tablet), machine.engine)
+      guard arrival(migration) == nil else { return indexes }
+      guard isCurrent(migration) else { throw MoveFailure("the attempt is over") }
       try await desk.propose(
         .begin(
-          change, sourceIndex: snapshot.shardIndex, logFrom: first.logFrom, checksum: snapshot.checksum,
-          metadataIndex: feed.image.index, pieces: desk.migration.plan.options.reshaping?.products.map(\.tabletID) ?? []
-        ))
+          indexes.creation(forBytes: snapshot.lengthBytes), sourceIndex: snapshot.shardIndex, logFrom: first.logFrom,
+          checksum: snapshot.checksum, metadataIndex: feed.image.index,
+          pieces: migration.plan.options.reshaping?.products.map(\.tabletID) ?? []))
       try await desk.settled()
+      return indexes
     } catch {
       throw RPCError(arriving: error)
+    }
+  }
+
+  private func complete(_ indexes: ArrivalIndexes, _ migration: Migration) async throws {
+    guard let shadows, let pieces = arrival(migration)?.pieces else { throw MoveFailure("the arrival has ended") }
+    let leadership = machine.leadership
+    var isLeading: Bool { machine.isLeader && machine.leadership == leadership }
+    do {
+      for tablet in pieces.isEmpty ? [migration.arrivingTablet] : pieces {
+        try await indexes.complete(tablet, by: shadows) {
+          isLeading && isCurrent(migration) && arrival(migration)?.isLoaded == false && (try? room.look()) != nil
+        }
+      }
+    } catch {
+      guard isLeading else { throw MoveFailure(.notLeader, "the shard changed its leader") }
+      try room.look()
+      throw error
     }
   }
 

@@ -52,12 +52,13 @@ final class RoomWatch {
   /// Call it before this many bytes are logged.
   func take(_ bytes: Int) async throws {
     takenBytes += UInt64(bytes)
-    if takenBytes >= Self.bytesPerLook {
-      await ask()
-    } else if Loop.now >= lookedAt + Self.nanosecondsPerLook, !isAsking {
-      // Ask without waiting for the answers: writes may be blocked meanwhile.
-      Task { await self.ask() }
-    }
+    if takenBytes >= Self.bytesPerLook { await ask() }
+    try look()
+  }
+
+  /// Call it often while the tablet grows. It does not wait for answers, because writes may be blocked meanwhile.
+  func look() throws {
+    if Loop.now >= lookedAt + Self.nanosecondsPerLook, !exchange(&isAsking, with: true) { Task { await self.ask() } }
     try check()
   }
 

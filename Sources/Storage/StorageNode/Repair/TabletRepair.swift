@@ -2,7 +2,6 @@ import EventLoop
 import FoundationEssentials
 import Logging
 import Metadata
-import MetadataClient
 import Metrics
 import ProtocolStorage
 import RPC
@@ -17,19 +16,20 @@ import StorageWire
 final class TabletRepair {
   /// The pauses after failures double up to the longest.
   private static let pauseMilliseconds = (first: 200, longest: 30_000)
-  private static let askMilliseconds = 1000
 
-  private let service: StorageService
-  private let replica: Replica<ShardStateMachine>
+  private let others: OtherReplicas
+  private let handover: Handover
   private let logger: Logger
   private let fetching = SerialGate()
   private var tasks: [Task<Void, Never>] = []
   private var isStopped = false
   private var counts = (damages: UInt64(0), tablets: UInt64(0), bytes: UInt64(0))
+  private var service: StorageService { others.service }
+  private var replica: Replica<ShardStateMachine> { others.replica }
   private var engine: any StorageEngine { service.engine }
 
-  init(_ service: StorageService, _ replica: Replica<ShardStateMachine>, logger: Logger) {
-    (self.service, self.replica, self.logger) = (service, replica, logger)
+  init(_ others: OtherReplicas, _ handover: Handover, logger: Logger) {
+    (self.others, self.handover, self.logger) = (others, handover, logger)
   }
 
   func start() {
@@ -50,6 +50,7 @@ final class TabletRepair {
   func stop() {
     isStopped = true
     engine.copyFromLeader = nil
+    handover.stop()
     rest()
   }
 
@@ -86,50 +87,8 @@ final class TabletRepair {
 
   // MARK: Other replicas
 
-  /// Followers first, because the leader has more to do.
-  private var others: [ReplicaStatus.MemberStatus] {
-    let all = replica.status.members.filter { $0.id != service.configuration.nodeID.rawValue }
-    return all.filter { $0.id != replica.leaderID } + all.filter { $0.id == replica.leaderID }
-  }
-
-  /// By the members in the shard's log, which are known without a meta node.
-  private func channel(to id: NodeID) throws(RPCError) -> RPCChannel {
-    guard let member = replica.status.members.first(where: { $0.id == id.rawValue }),
-      let endpoint = MetadataEndpoint(member.address)
-    else { throw RPCError(.notFound, "node \(id) is no replica of this shard") }
-    return RPCChannel(host: endpoint.host, port: endpoint.port, tls: service.configuration.tls)
-  }
-
-  private func name(_ id: NodeID) -> String { service.feed.image.nodes[id]?.name ?? "node \(id)" }
-
-  private func status(of id: NodeID) async -> StorageStatus? {
-    guard let channel = try? self.channel(to: id) else { return nil }
-    defer { channel.close() }
-    return try? await StorageStatus.ask(channel, timeoutMilliseconds: Self.askMilliseconds)
-  }
-
-  /// See `GroupAdmin.objection`.
-  func objection(to id: NodeID, isLearner: Bool) async -> String? {
-    guard engine.isDurable else { return nil }
-    guard let status = await status(of: id) else { return isLearner ? "\(name(id)) does not answer" : nil }
-    // It may have acknowledged a snapshot whose list of tablets it has not read yet.
-    guard !isLearner || status.appliedIndex + 1 >= replica.status.firstIndex else {
-      return "\(name(id)) is catching up"
-    }
-    let count = status.wantedTablets.count { !engine.wantedTablets.contains($0) }
-    return count == 0 ? nil : "\(name(id)) still has to fetch \(count) of \(status.tablets) tablets"
-  }
-
   private func handOver() async -> Bool {
-    guard replica.status.role == .leader else { return true }
-    for member in others where member.isVoter {
-      guard let wanted = await status(of: NodeID(rawValue: member.id))?.wantedTablets,
-        engine.wantedTablets.isStrictSuperset(of: wanted)
-      else { continue }
-      if service.machine.isLeader { _ = await service.drain(seconds: 1) }
-      defer { service.holds = .nothing }
-      if (try? await replica.transferLeadership(to: member.id)) != nil { return true }
-    }
+    if await handover.attempt() { return true }
     await askWhoElseHasLost()
     return false
   }
@@ -137,7 +96,9 @@ final class TabletRepair {
   /// Otherwise the log would grow until the table is dropped.
   private func askWhoElseHasLost() async {
     var lost = service.machine.lostTablets
-    for member in others { lost.formIntersection(await status(of: NodeID(rawValue: member.id))?.wantedTablets ?? []) }
+    for member in others.members {
+      lost.formIntersection(await others.status(of: NodeID(rawValue: member.id))?.wantedTablets ?? [])
+    }
     service.machine.checkpoints.areLostEverywhere = lost == service.machine.lostTablets
   }
 
@@ -146,7 +107,7 @@ final class TabletRepair {
   private func fetchAll() async -> Bool {
     // The rest of the log may drop tablets. Entries for the tablet that is fetched wait in memory, so few should be left.
     guard replica.status.role != .leader, (try? await replica.readIndex()) != nil else { return true }
-    var (sources, isComplete) = (others.map { NodeID(rawValue: $0.id) }, true)
+    var (sources, isComplete) = (others.members.map { NodeID(rawValue: $0.id) }, true)
     for tablet in engine.wantedTablets.sorted() {
       var reasons: [String] = []
       for source in sources where engine.wantedTablets.contains(tablet) && !Task.isCancelled {
@@ -195,7 +156,7 @@ final class TabletRepair {
       }
     }
     logger.notice(
-      "fetched tablet \(tablet) from \(name(source)), \(counts.bytes - before) bytes; \(engine.wantedTablets.count) more to go"
+      "fetched tablet \(tablet) from \(others.name(source)), \(counts.bytes - before) bytes; \(engine.wantedTablets.count) more to go"
     )
   }
 
@@ -212,7 +173,7 @@ final class TabletRepair {
       ($0.tabletID, $0.minimumIndex) = (tablet.rawValue, index)
     }
     do {
-      let channel = try self.channel(to: source)
+      let channel = try others.channel(to: source)
       let reader = channel.serverStream(TabletMethods.read, request)
       let watch = LoopTimer(afterMilliseconds: 50, repeatMilliseconds: 50) { [self] in
         if isStopped || !isWanted(self) { reader.cancel() }
@@ -229,7 +190,7 @@ final class TabletRepair {
       }
       counts.tablets += 1
     } catch {
-      throw SQLError(.connectionFailure, "cannot copy the tablet from \(name(source)): \(error)")
+      throw SQLError(.connectionFailure, "cannot copy the tablet from \(others.name(source)): \(error)")
     }
   }
 }

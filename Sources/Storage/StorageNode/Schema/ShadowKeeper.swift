@@ -10,7 +10,10 @@ import StorageEngine
 /// continues what the old one has begun.
 @LoopActor
 final class ShadowKeeper {
+  enum Outcome { case done, disturbed, failed(SQLError) }
+
   private static let lookMilliseconds = 50
+  private static let pollMilliseconds = 20
 
   /// A copy that a schema change needs.
   private struct Wanted {
@@ -37,8 +40,8 @@ final class ShadowKeeper {
   private var changing: Set<TabletID> = []
   /// Copies that this leader has had begun, with the change.
   private var begun: [TabletID: SchemaChangeID] = [:]
-  /// The tablet whose copy belongs to the `TabletCompactor`. What that leaves behind is dropped here.
-  var compacting: TabletID? { didSet { look() } }
+  /// Tablets whose copies belong to calls of `prepare`. What those leave behind is dropped here.
+  private var preparing: [TabletID] = [] { didSet { look() } }
 
   init(
     feed: any MetadataFeed, machine: ShardStateMachine, reconciler: SchemaReconciler, shardID: ShardID, logger: Logger,
@@ -121,8 +124,8 @@ final class ShadowKeeper {
     }
     // The last record may have made the copy the tablet: the shard follows it first.
     guard feed.image.index == index, reconciler.hasReached(index) else { return }
-    for tablet in machine.engine.shadowedTablets.subtracting(wanted.keys).sorted() where tablet != compacting {
-      _ = await carryOut(.endShadow(tablet)) { compacting != tablet }
+    for tablet in machine.engine.shadowedTablets.subtracting(wanted.keys).sorted() where !preparing.contains(tablet) {
+      _ = await carryOut(.endShadow(tablet)) { !preparing.contains(tablet) }
       begun[tablet] = nil
     }
   }
@@ -147,10 +150,26 @@ final class ShadowKeeper {
     _ = await feed.record(commands)
   }
 
+  /// Makes a change that belongs to no schema change, once the leader has a copy with this definition.
+  func prepare(
+    _ change: TabletChange, _ table: TableDefinition, indexes: [IndexDefinition], while mayGoOn: @LoopActor () -> Bool
+  ) async -> Outcome {
+    let tablet = change.tabletID
+    preparing.append(tablet)
+    defer { if let place = preparing.firstIndex(of: tablet) { preparing.remove(at: place) } }
+    guard await carryOut(.beginShadow(tablet, table, indexes: indexes), if: mayGoOn) else { return .disturbed }
+    while mayGoOn(), let shadow = machine.engine.shadow(of: tablet) {
+      if let failure = shadow.failure { return .failed(failure) }
+      if shadow.isReady { return await carryOut(change, if: mayGoOn) ? .done : .disturbed }
+      try? await loopSleep(milliseconds: Self.pollMilliseconds)
+    }
+    return .disturbed
+  }
+
   /// Proposes a change and returns once it has taken effect here; false: it has not.
   ///
   /// - Parameter isWanted: asked again when the tablet is locked.
-  func carryOut(_ change: TabletChange, if isWanted: @LoopActor () -> Bool = { true }) async -> Bool {
+  private func carryOut(_ change: TabletChange, if isWanted: @LoopActor () -> Bool = { true }) async -> Bool {
     let tablet = change.tabletID
     // The lock has one owner for all copies of a tablet.
     while !changing.insert(tablet).inserted { try? await loopSleep(milliseconds: 5) }

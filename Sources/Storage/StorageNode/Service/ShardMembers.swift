@@ -49,10 +49,10 @@ final class ShardMembers {
     feed.observe { [weak self] in self?.look() }
   }
 
-  func register(at server: RPCServer, _ service: StorageService, _ repair: TabletRepair) {
+  func register(at server: RPCServer, _ service: StorageService, _ handover: Handover) {
     admin.objection = { [replica] node in
       let isVoter = replica.status.members.contains { $0.id == node && $0.isVoter }
-      return await repair.objection(to: NodeID(rawValue: node), isLearner: !isVoter)
+      return await handover.objection(to: NodeID(rawValue: node), isLearner: !isVoter)
     }
     admin.drain = { [service] in await service.drain(seconds: 1) }
     admin.resume = { [service] in service.holds = .nothing }

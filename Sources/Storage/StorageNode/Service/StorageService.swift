@@ -389,7 +389,7 @@ final class StorageService {
       $0.term = status.term
       $0.leaderNodeID = status.leaderID ?? 0
       $0.commitIndex = replica.commitIndex
-      $0.appliedIndex = replica.appliedIndex
+      ($0.appliedIndex, $0.effectiveIndex) = (replica.appliedIndex, effectiveIndex)
       $0.lastIndex = status.lastIndex
       $0.metadataIndex = machine.isLeader ? reconciler.consumedIndex : machine.state.metadataIndex
       $0.tablets = UInt64(statistics.tablets)

@@ -15,6 +15,8 @@ package struct StorageStatus: Sendable, Hashable {
   /// Of the shard's log.
   package var commitIndex: UInt64
   package var appliedIndex: UInt64
+  /// See `StorageService.effectiveIndex`; 0: an older node.
+  package var effectiveIndex: UInt64
   package var lastIndex: UInt64
   /// The metadata index that its tablets match.
   package var metadataIndex: UInt64
@@ -43,7 +45,8 @@ package struct StorageStatus: Sendable, Hashable {
       StorageMethods.status, Kunlog_Storage_V1_StatusRequest(), timeoutMilliseconds: timeoutMilliseconds)
     return StorageStatus(
       shardID: ShardID(rawValue: wire.shardID), nodeID: NodeID(rawValue: wire.nodeID), role: wire.role, term: wire.term,
-      commitIndex: wire.commitIndex, appliedIndex: wire.appliedIndex, lastIndex: wire.lastIndex,
+      commitIndex: wire.commitIndex, appliedIndex: wire.appliedIndex, effectiveIndex: wire.effectiveIndex,
+      lastIndex: wire.lastIndex,
       metadataIndex: wire.metadataIndex, tablets: wire.tablets, sizeBytes: wire.sizeBytes,
       openTransactions: Int(wire.openTransactions), space: DiskSpace(wire),
       featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel,
@@ -52,4 +55,9 @@ package struct StorageStatus: Sendable, Hashable {
       awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) }, slotLagBytes: wire.slotLagBytes,
       mysql: wire.hasMysql ? wire.mysql : nil)
   }
+}
+
+extension StorageService {
+  /// All entries up to here have taken effect.
+  var effectiveIndex: UInt64 { min(replica.appliedIndex, (machine.firstUnderWay ?? .max) - 1) }
 }

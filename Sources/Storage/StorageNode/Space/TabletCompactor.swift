@@ -7,7 +7,6 @@ import StorageEngine
 /// gets (`ShadowKeeper`). Readers and writers go on, and the copy gives way to schema changes and moves.
 @LoopActor
 final class TabletCompactor {
-  private static let lookMilliseconds = 20
   private static let spareBytes = 64 << 20
 
   private let service: StorageService
@@ -66,15 +65,11 @@ final class TabletCompactor {
         && service.feed.image.migrations.open(of: tablet) == nil && service.machine.state.fences[tablet] == nil
         && engine.tablets[tablet].map { $0.isUsable && $0.isDefined(as: table, indexes) } == true
     }
-    shadows.compacting = tablet
-    defer { shadows.compacting = nil }
-    guard await shadows.carryOut(.beginShadow(tablet, table, indexes: indexes), if: mayGoOn) else { return disturbed }
-    while mayGoOn(), let shadow = engine.shadow(of: tablet) {
-      if let failure = shadow.failure { return failure.message }
-      if shadow.isReady { return await shadows.carryOut(.compact(tablet), if: mayGoOn) ? nil : disturbed }
-      try? await loopSleep(milliseconds: Self.lookMilliseconds)
+    return switch await shadows.prepare(.compact(tablet), table, indexes: indexes, while: mayGoOn) {
+    case .done: nil
+    case .disturbed: disturbed
+    case .failed(let error): error.message
     }
-    return disturbed
   }
 
   private func table(of tablet: TabletID) -> TableDefinition? {
