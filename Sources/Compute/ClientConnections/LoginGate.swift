@@ -9,6 +9,7 @@ import SessionModel
 @LoopActor
 package final class LoginGate {
   private let log = Logger(label: "login")
+  private let fileLog = Logger(label: "access")
   private var file: (path: String, text: String, rules: HostRules)?
   private var image: @LoopActor () -> Image = { Image() }
   package private(set) var failures: UInt64 = 0
@@ -30,7 +31,7 @@ package final class LoginGate {
   /// Whether the client needs no password. Throws 28000 if it may not log in at all.
   package func trusts(_ session: any ClientSession, user: String, database: String) throws(SQLError) -> Bool {
     guard let path = file?.path else { return false }
-    do { try read(path) } catch { log.error("the access file stays as it was: \(error)") }
+    do { try read(path) } catch { fileLog.error("the access file stays as it was: \(error)") }
     let image = image()
     var login = HostRules.Login(
       user: user, database: database, host: session.host, isEncrypted: session.connection.isEncrypted)

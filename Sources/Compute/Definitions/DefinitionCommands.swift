@@ -34,8 +34,13 @@ struct DefinitionCommands {
       session.transaction?.definesInPipeline = true
     }
     session.state.definitionName = name
+    var text = command.text
+    // The query of a table is not a part of its definition, and its constants may be users' data.
+    if case .createTableAs(let statement) = tree, statement.viewQuery == nil {
+      text = session.state.dialect.shape(of: text)
+    }
     session.state.definitionStatement = SchemaStatement(
-      text: command.text, principal: session.user, startedMicroseconds: session.services.clock())
+      text: text, principal: session.user, startedMicroseconds: session.services.clock())
     defer { session.state.definitionStatement = nil }
     let (kept, watch) = (session.state.tableLocks.kept, session.state.scanWatch)
     defer { (session.state.tableLocks.kept, session.state.scanWatch) = (kept, watch) }

@@ -43,10 +43,11 @@ extension Leadership {
 
   private func record(_ events: [Event], _ request: AppendRequest, _ timeMicroseconds: Int64) -> AppendVerdict {
     let (previousIndex, previousHash) = (speculation.index, speculation.hash)
-    let content = RecordBody(
+    var content = RecordBody(
       after: previousIndex, previousHash, timeMicroseconds: timeMicroseconds, principal: request.principal,
       requestID: request.requestID, cause: request.cause, events: events
     )
+    if speculation.featureLevel >= FeatureLevel.audits { content.requestDigest = request.recordedDigest(events) }
     guard let body = try? content.encoded(), body.count <= Leadership.maximumRecordBytes else {
       return .settle(.rejected(Leadership.tooLarge), settlement)
     }

@@ -84,10 +84,7 @@ package enum MetadataBackup {
     /// Adds the next record; returns bytes once there are enough.
     /// - Throws: if its body cannot be encoded exactly as it was logged.
     package mutating func add(_ record: Record) throws(WireError) -> [UInt8]? {
-      let body = try RecordBody(
-        after: record.previousIndex, record.previousHash, timeMicroseconds: record.timeMicroseconds,
-        principal: record.principal, requestID: record.requestID, cause: record.cause, events: record.events
-      ).encoded()
+      let body = try RecordBody(record).encoded()
       guard RecordHash.of(index: record.index, term: record.term, body: body) == record.hash else {
         let reason =
           record.holdsPassword

@@ -34,7 +34,7 @@ final class MetadataService {
     server.addDescriptors(ProtocolMetadataDescriptors.fileDescriptorSet)
     server.handleUnaryBytes(MetadataMethods.append) { [desk, statistics] bytes, context, reply in
       let startedAt = context.startedAt
-      desk.append(AppendMessage.decode(bytes), from: .init(context)) { result in
+      desk.append(AppendMessage.received(bytes), from: .init(context)) { result in
         statistics.answered(result, startedAt: startedAt)
         switch result {
         case .success(let response): reply.send { response.write(to: &$0) }
@@ -42,7 +42,7 @@ final class MetadataService {
         }
       }
     }
-    server.handleBidirectional(MetadataMethods.appendStream, decode: AppendMessage.decode) {
+    server.handleBidirectional(MetadataMethods.appendStream, decode: AppendMessage.received) {
       [desk, statistics] reader, writer, context in
       try await AppendStream(desk, writer, from: .init(context), statistics).run(reader)
     }

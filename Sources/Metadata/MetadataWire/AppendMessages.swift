@@ -1,3 +1,4 @@
+import BinaryCoding
 import Metadata
 import ProtocolMetadata
 import WireFormat
@@ -16,6 +17,25 @@ package struct AppendMessage: Sendable, Equatable {
   /// An error is a value here, because it must not end the call before earlier messages are handled.
   package static func decode(_ bytes: UnsafeRawBufferPointer) -> Result<Self, WireError> {
     do throws(WireError) { return .success(try Self(bytes)) } catch { return .failure(error) }
+  }
+
+  /// The same with `AppendRequest.digest`, for the meta node.
+  package static func received(_ bytes: UnsafeRawBufferPointer) -> Result<Self, WireError> {
+    guard case .success(var message) = decode(bytes) else { return decode(bytes) }
+    if message.request.needsDigest { message.request.digest = digest(bytes) }
+    return .success(message)
+  }
+
+  /// Of the bytes that the client has sent, because another meta node might encode the commands in another way.
+  private static func digest(_ bytes: UnsafeRawBufferPointer) -> RecordHash? {
+    var (fields, hasher, hasCommands) = (FieldReader(bytes), SHA256(), false)
+    _ = (fields.slice(1), fields.slice(2), fields.slice(3), fields.optional(4))
+    while let precondition = fields.slice(5) { hasher.update(precondition) }
+    while let command = fields.slice(6) {
+      hasher.update(command)
+      hasCommands = true
+    }
+    return hasCommands ? RecordHash(hasher.finish()) : nil
   }
 
   private init(_ bytes: UnsafeRawBufferPointer) throws(WireError) {

@@ -29,6 +29,7 @@ extension Record {
       index: index, term: term, previousIndex: body.previousIndex, timeMicroseconds: body.timeMicroseconds,
       principal: body.principal, requestID: body.requestID, cause: body.cause, events: body.events,
       previousHash: body.previousHash, hash: hash)
+    requestDigest = body.requestDigest
   }
 }
 

@@ -14,6 +14,8 @@ package struct RecordBody: Sendable, Hashable {
   /// See `Record`.
   package var requestID: RequestID?
   /// See `Record`.
+  package var requestDigest: UInt64 = 0
+  /// See `Record`.
   package var cause: UInt64?
   /// See `Record`.
   package var events: [Event]
@@ -36,6 +38,14 @@ package struct RecordBody: Sendable, Hashable {
     self.previousHash = previousHash
   }
 
+  /// The body of a record.
+  package init(_ record: Record) {
+    self.init(
+      after: record.previousIndex, record.previousHash, timeMicroseconds: record.timeMicroseconds,
+      principal: record.principal, requestID: record.requestID, cause: record.cause, events: record.events)
+    requestDigest = record.requestDigest
+  }
+
   /// The bytes to log.
   package func encoded() throws(WireError) -> [UInt8] {
     var writer = FieldWriter(capacity: 900)
@@ -46,6 +56,7 @@ package struct RecordBody: Sendable, Hashable {
     for event in events { try event.write(RecordBody.eventsField, to: &writer) }
     writer.integer(6, previousIndex)
     writer.nested(7) { hash in previousHash.withBytes { hash.append($0) } }
+    writer.integer(8, requestDigest)
     return writer.bytes
   }
 
@@ -67,6 +78,7 @@ package struct RecordBody: Sendable, Hashable {
     previousIndex = fields.integer(6)
     let hash = fields.slice(7).flatMap { RecordHash($0) }
     previousHash = hash ?? .zero
+    requestDigest = fields.integer(8)
     if !fields.isComplete || hash == nil { try decodeUnusual(bytes) }
     if cause == 0 { cause = nil }
     guard !events.isEmpty else { throw .malformed("record without events") }
@@ -81,5 +93,6 @@ package struct RecordBody: Sendable, Hashable {
     self = RecordBody(
       after: wire.previousIndex, hash, timeMicroseconds: wire.timeMicroseconds, principal: wire.principal,
       requestID: wire.hasRequestID ? RequestID(wire: wire.requestID) : nil, cause: wire.cause, events: events)
+    requestDigest = wire.requestDigest
   }
 }

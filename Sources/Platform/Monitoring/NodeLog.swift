@@ -12,6 +12,9 @@ package enum LogFormat: String, Sendable, CaseIterable {
 
 /// The log of a process: all of its loggers write here, from any thread.
 package final class NodeLog: Sendable {
+  /// Failed logins, and the statements that a setting asks for, are never suppressed.
+  private static let completeLabels: Set = ["login", "statement"]
+
   private let format: LogFormat
   private let level: Logger.Level
   private let node: [(String, String)]
@@ -46,7 +49,7 @@ package final class NodeLog: Sendable {
   fileprivate func log(_ event: LogEvent, label: String, metadata: Logger.Metadata) {
     let now = clock()
     var suppressed = 0
-    if event.level != .critical {
+    if event.level != .critical, !Self.completeLabels.contains(label) {
       let verdict = limiter.withLock { $0.take(file: event.file, line: event.line, atMicroseconds: now) }
       guard case .write(let earlier) = verdict else { return }
       suppressed = earlier

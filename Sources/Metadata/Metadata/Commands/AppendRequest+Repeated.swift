@@ -1,10 +1,26 @@
+import BinaryCoding
+
 extension AppendRequest {
-  /// Whether a record can be the result of this request: false if it certainly belongs to another request with the same
-  /// id. The events of a command depend on the image at that time, which is not available; but the requester, and the
-  /// record's notes, settings and objects, can be compared.
+  /// Whether its record needs a digest. Notes and outcomes of transactions are frequent, and their events repeat them.
+  package var needsDigest: Bool {
+    requestID != nil && !decidesTransactions
+      && !commands.allSatisfy { if case .recordNote = $0 { true } else { false } }
+  }
+
+  /// The digest in a record with these events; 0: none.
+  package func recordedDigest(_ events: [Event]) -> UInt64 {
+    guard let digest else { return 0 }
+    var hasher = SHA256()
+    hasher.update(digest.bytes)
+    return hasher.finish().prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+  }
+
+  /// Whether a record can be the result of this request: false if it belongs to another request with the same id. Without a
+  /// digest, only the requester and the record's notes, outcomes, settings and objects can be compared.
   package func mayHaveBecome(_ record: Record) -> Bool {
-    record.principal == principal && record.cause == cause
-      && commands.allSatisfy { hasWitness($0, in: record.events.flatMap(\.parts)) }
+    guard record.principal == principal, record.cause == cause else { return false }
+    if record.requestDigest != 0 { return record.requestDigest == recordedDigest(record.events) }
+    return commands.allSatisfy { hasWitness($0, in: record.events.flatMap(\.parts)) }
       && record.events.allSatisfy(isAskedFor)
   }
 
@@ -41,6 +57,7 @@ extension AppendRequest {
     if decidesTransactions { return true }
     return switch event {
     case .noteRecorded(let topic, let content): commands.contains(.recordNote(topic: topic, content: content))
+    case .transaction(.decided): false
     case .settingChanged(let name, let value):
       commands.contains(.setSetting(name: name, value: value))
         || !commands.contains { if case .setSetting = $0 { true } else { false } }

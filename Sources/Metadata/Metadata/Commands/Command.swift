@@ -144,6 +144,8 @@ package struct AppendRequest: Sendable, Hashable {
   /// The requester: a role or a node.
   package var principal: String
   package var requestID: RequestID?
+  /// Of the preconditions and commands as they arrived; nil if the record's events will show the whole request.
+  package var digest: RecordHash?
   /// An index that the log had reached before the first attempt; 0: unknown. See `RequestTable.lookup`.
   package var knownIndex: UInt64 = 0
   /// The record that caused the request.

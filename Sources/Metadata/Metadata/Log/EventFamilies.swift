@@ -7,9 +7,12 @@ package struct EventFamilies: Sendable, Hashable {
     for family in families { insert(family) }
   }
 
-  /// The families of the events.
-  package init(of events: [Event]) {
-    for event in events { insert(event.family) }
+  /// The families whose subscribers get the events.
+  package init(of events: some Sequence<Event>) {
+    for event in events {
+      insert(event.family)
+      if case .migration(.routed) = event { insert(.placement) }
+    }
   }
 
   /// Whether the sets have a family in common.

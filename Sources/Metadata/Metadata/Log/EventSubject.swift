@@ -1,6 +1,6 @@
 /// The objects of an event by which subscribers filter. Computed once per record.
 package struct EventSubject: Sendable, Hashable {
-  package let family: EventFamily
+  package let families: EventFamilies
   /// The table; also for its indexes, owned sequences and tablets.
   package fileprivate(set) var tableID: ObjectID?
   /// The table that owned a sequence before, if it has changed.
@@ -16,7 +16,7 @@ package struct EventSubject: Sendable, Hashable {
   /// The partitioned tables above the table are no longer known.
   package fileprivate(set) var areAncestorsUnknown = false
 
-  fileprivate init(_ family: EventFamily) { self.family = family }
+  fileprivate init(_ event: Event) { families = EventFamilies(of: CollectionOfOne(event)) }
 }
 
 extension EventSubject {
@@ -51,7 +51,7 @@ private struct SubjectResolver {
   init(image: Image) { self.image = image }
 
   mutating func subject(of event: Event) -> EventSubject {
-    var subject = EventSubject(event.family)
+    var subject = EventSubject(event)
     switch event {
     case .shardCreated(let shard): subject.shards = [shard.id]
     case .replicaAdded(let shard, _), .replicaRemoved(let shard, _): subject.shards = [shard]

@@ -134,6 +134,8 @@ package enum FeatureLevel {
   package static let closedSchemas: UInt32 = 30
   /// Tablets are synced at checkpoints and have checksums, a shard's snapshot is a manifest, and indexes are built in place.
   package static let durableTablets: UInt32 = 30
+  /// Records have digests of their requests and seal their secrets; permanent records have a tree; heads are signed.
+  package static let audits: UInt32 = 30
 }
 
 extension Image {

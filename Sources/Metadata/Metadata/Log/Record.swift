@@ -10,6 +10,8 @@ package struct Record: Sendable, Hashable {
   /// The requester: a role or a node.
   package var principal: String
   package var requestID: RequestID?
+  /// See `AppendRequest.recordedDigest`.
+  package var requestDigest: UInt64 = 0
   /// The record that caused the request.
   package var cause: UInt64?
   package var events: [Event]

@@ -83,7 +83,7 @@ package struct SubscriptionFilter: Sendable, Hashable {
   }
 
   private func passes(_ subject: EventSubject) -> Bool {
-    if let families, !families.contains(subject.family) { return false }
+    if let families, !families.intersects(subject.families) { return false }
     if let shards, !subject.shards.isEmpty, shards.isDisjoint(with: subject.shards) { return false }
     guard let objects else { return true }
     if let tablet = subject.tabletID, objects.tablets.contains(tablet) { return true }

@@ -46,6 +46,7 @@ struct ClusterDecider {
         .invalidParameterValue, "the setting \"\(name)\" holds no digest of a token",
         hint: "Tokens are made by: kunlog access token create")
     }
+    if let value { try SettingRules.check(name, value) }
     guard decision.image.settings[name] != value else { return }
     if name == ShardClass.defaultSettingName, let value { try PlacementDecider(decision).checkDefaultClass(value) }
     decision.emit(.settingChanged(name: name, value: value))

@@ -88,10 +88,7 @@ final class MetadataCopyFile: @unchecked Sendable {
   }
 
   private static func entry(_ record: Record) throws -> Kunlog_Storage_V1_LogEntries.Entry {
-    let body = try RecordBody(
-      after: record.previousIndex, record.previousHash, timeMicroseconds: record.timeMicroseconds,
-      principal: record.principal, requestID: record.requestID, cause: record.cause, events: record.events
-    ).encoded()
+    let body = try RecordBody(record).encoded()
     return .with { ($0.index, $0.term, $0.payload) = (record.index, record.term, Data(body)) }
   }
 }

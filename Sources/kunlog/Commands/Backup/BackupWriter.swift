@@ -137,11 +137,7 @@ final class BackupWriter {
       guard record.previousIndex == last, record.index <= end else { return false }
       // A lost quorum ends a history: what was archived before may not be part of the one that follows.
       for case .noteRecorded(topic: QuorumRecovery.topic, _) in record.events { return false }
-      let body = try RecordBody(
-        after: record.previousIndex, record.previousHash, timeMicroseconds: record.timeMicroseconds,
-        principal: record.principal,
-        requestID: record.requestID, cause: record.cause, events: record.events
-      ).encoded()
+      let body = try RecordBody(record).encoded()
       try copy.add(.with { ($0.index, $0.term, $0.payload) = (record.index, record.term, Data(body)) })
       last = record.index
       return last < end

@@ -11,6 +11,7 @@ struct MetaRun: RoleCommand {
     commandName: "run", abstract: "Run a meta node, which holds one copy of the cluster's metadata.")
 
   @OptionGroup var node: NodeOptions
+  @OptionGroup var failover: FailoverOption
 
   @Option(name: .long, help: "Data directory.")
   var data: String
@@ -86,6 +87,7 @@ struct MetaRun: RoleCommand {
       members: member.map { .init(nodeID: NodeID(rawValue: $0.id), host: $0.endpoint.host, port: $0.endpoint.port) },
       dataDirectory: data, host: listen.host, port: listen.port, tls: node.tls)
     configuration.mayBegin = !node.existing
+    configuration.raft.failoverTimeoutMilliseconds = failover.milliseconds ?? 0
     configuration.archiveBytes = archiveMB.bytes
     configuration.archiveFolder = archive
     configuration.archiveSeconds = archiveDays.map { $0 * 86_400 }

@@ -1,10 +1,10 @@
 import ArgumentParser
 
-/// `--failover-timeout-ms`, for storage nodes.
+/// `--failover-timeout-ms`, for meta and storage nodes.
 struct FailoverOption: ParsableArguments {
   @Option(
     name: .customLong("failover-timeout-ms"),
-    help: "How long a shard keeps a leader that hangs or is cut off: 300 (the default) to 3000.")
+    help: "How long replicas keep a leader that hangs or is cut off: 300 (about the default) to 3000.")
   var milliseconds: UInt64?
 
   func validate() throws {
