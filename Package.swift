@@ -196,7 +196,8 @@ let package = Package(
         target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], unspecialized),
         target("MySQLTables", ["Metadata", "SQLTypes"]),
         target(
-          "KunlogClient", ["EventLoop", "Metadata", "MetadataClient", "MetadataWire", "ProtocolMetadata"], unoptimized),
+          "KunlogClient", ["EventLoop", "Metadata", "MetadataClient", "MetadataWire", "ProtocolMetadata", "SQLTypes"],
+          unoptimized),
         target(
           "MetadataClient",
           [
@@ -205,7 +206,9 @@ let package = Package(
           ],
           optimizedForSize),
         target("MetadataDecisions", ["Metadata", "MySQLTables", "SQLTypes"], unoptimized),
-        target("MetadataLog", ["BinaryCoding", "Metadata", "MetadataDecisions", "MetadataWire", "SQLTypes"]),
+        target(
+          "MetadataLog",
+          ["BinaryCoding", "Metadata", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", "SQLTypes"]),
         target(
           "MetadataService",
           [

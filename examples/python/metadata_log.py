@@ -1,5 +1,6 @@
 """What the examples share: the protocol, made from the .proto files at run time, and channels to the meta nodes."""
 
+import importlib
 import os
 import sys
 import tempfile
@@ -14,6 +15,11 @@ PROTOCOL = os.environ.get(
 
 def protocol():
     """The modules of messages and calls of kunlog/metadata/v1: (service_pb2, service_pb2_grpc, command_pb2)."""
+    return modules("service_pb2", "service_pb2_grpc", "command_pb2")
+
+
+def modules(*names):
+    """Generated modules of kunlog/metadata/v1, by their names."""
     with tempfile.TemporaryDirectory() as directory:
         files = [
             os.path.join(folder, name)
@@ -25,10 +31,9 @@ def protocol():
             sys.exit(f"protoc ended with {code}: is KUNLOG_PROTO, {PROTOCOL}, the folder proto/ of Kunlog?")
         sys.path.insert(0, directory)
         try:
-            from kunlog.metadata.v1 import command_pb2, service_pb2, service_pb2_grpc
+            return [importlib.import_module("kunlog.metadata.v1." + name) for name in names]
         finally:
             sys.path.remove(directory)
-    return service_pb2, service_pb2_grpc, command_pb2
 
 
 def add_connection_arguments(parser):
@@ -70,5 +75,7 @@ class Replicas:
     def channel(self):
         endpoint = self.current()
         if endpoint not in self.channels:
-            self.channels[endpoint] = grpc.secure_channel(endpoint, self.credentials)
+            # A record may have 8 MiB, and gRPC accepts only 4 by default.
+            options = [("grpc.max_receive_message_length", 64 << 20)]
+            self.channels[endpoint] = grpc.secure_channel(endpoint, self.credentials, options)
         return self.channels[endpoint]

@@ -1,26 +1,17 @@
 #!/usr/bin/env python3
 """Prints where tablets are, and each change of that, one line each: index, what happened, tablet, table, shard, epoch.
 
-It follows one meta node; where that one ends, falls silent or is cut off from the others, it goes on at the next, where it
-stopped. With --position it does so also after a restart: the file holds the index of the last record that was printed, and
-is written after the lines. (A crash between the two prints the record again: every change is printed at least once.)
+With --position it resumes after a restart: the file holds the index of the last record that was printed, and is written
+after the lines. So every change is printed at least once.
 """
 
 import argparse
 import os
 import signal
 import sys
-import threading
-import time
-
-import grpc
 
 import metadata_log
-
-service, calls, _ = metadata_log.protocol()
-
-# Meta nodes speak once a second at least.
-SILENCE_SECONDS = 3.0
+from router import Router
 
 
 class Position:
@@ -46,129 +37,52 @@ class Position:
         os.replace(self.path + ".new", self.path)
 
 
-class Watcher:
-    def __init__(self, arguments):
-        self.arguments = arguments
-        self.replicas = metadata_log.Replicas(arguments)
-        self.position = Position(arguments.position)
-        # What is known of tablets, so that their ends can be told with the rest.
-        self.tablets = {}
-        self.is_ending = False
-        self.call = None
-
-    def end(self, *_):
-        self.is_ending = True
-        if self.call is not None:
-            self.call.cancel()
-
-    def run(self):
-        while not self.is_ending:
-            endpoint = self.replicas.current()
-            print(f"following {endpoint} from {self.position.index or 0}", file=sys.stderr, flush=True)
-            try:
-                self.follow(calls.MetadataStub(self.replicas.channel()))
-            except grpc.RpcError as error:
-                if self.is_ending:
-                    break
-                # These are about the request: another replica would say the same.
-                if error.code() in (
-                        grpc.StatusCode.INVALID_ARGUMENT, grpc.StatusCode.FAILED_PRECONDITION,
-                        grpc.StatusCode.PERMISSION_DENIED, grpc.StatusCode.UNAUTHENTICATED):
-                    sys.exit(f"{endpoint}: {error.code().name}: {error.details()}")
-                print(f"{endpoint}: {error.code().name}: {error.details()}", file=sys.stderr, flush=True)
-            if not self.is_ending:
-                self.replicas.next()
-                time.sleep(0.1)
-
-    def follow(self, stub):
-        if not self.position.cluster_id:
-            self.position.cluster_id = stub.Status(service.StatusRequest(), timeout=SILENCE_SECONDS).cluster_id
-        self.call = stub.Subscribe(service.SubscribeRequest(
-            cluster_id=self.position.cluster_id,
-            after_index=self.position.index or 0,
-            # Without a position, the present is what to begin with; with one whose records are gone, it is all that there is.
-            want_image=self.position.index is None,
-            allow_image=True,
-            families=[] if self.arguments.table else ["placement", "migrations"],
-            tables=self.arguments.table,
-            include_partitions=bool(self.arguments.table),
-            maximum_staleness_milliseconds=int(SILENCE_SECONDS * 1000)))
-        watchdog = Watchdog(self.call)
-        index = None
-        try:
-            for response in self.call:
-                watchdog.heard()
-                kind = response.WhichOneof("kind")
-                if kind == "record":
-                    for event in response.record.body.events:
-                        self.show(response.record.index, event)
-                    self.position.reach(response.record.index)
-                elif kind == "image":
-                    # The state as events that lead to it, one per object.
-                    if response.image.HasField("header"):
-                        index = response.image.header.index
-                    for event in response.image.events.events:
-                        self.show(index, event, "is")
-                    if response.image.HasField("end"):
-                        self.position.reach(index)
-                elif kind == "bookmark" and response.bookmark > (self.position.index or 0):
-                    self.position.reach(response.bookmark)
-                if self.arguments.until and (self.position.index or 0) >= self.arguments.until:
-                    return self.end()
-        finally:
-            watchdog.stop()
-
-    def show(self, index, event, verb=None):
-        kind = event.WhichOneof("kind")
-        if kind == "tablet_created":
-            tablet = event.tablet_created
-            if self.arguments.table and tablet.table_id not in self.arguments.table and verb == "is":
-                return
-            self.tablets[tablet.id] = tablet
-            self.line(index, verb or "created", tablet)
-        elif kind == "tablet_dropped":
-            tablet = self.tablets.pop(event.tablet_dropped.tablet_id, None)
-            if tablet is None:
-                tablet = type("Unknown", (), {
-                    "id": event.tablet_dropped.tablet_id, "table_id": "?", "shard_id": "?", "epoch": "?"})
-            self.line(index, "dropped", tablet)
-        elif kind == "tablet_routed":
-            route = event.tablet_routed
-            known = self.tablets.get(route.tablet_id)
-            self.tablets[route.tablet_id] = type("Moved", (), {
-                "id": route.tablet_id, "table_id": known.table_id if known else "?", "shard_id": route.shard_id, "epoch": route.epoch})
-            self.line(index, "moved", self.tablets[route.tablet_id])
-        elif kind == "tablet_cleared":
-            tablet = self.tablets.get(event.tablet_cleared.tablet_id)
-            if tablet is not None:
-                self.line(index, "cleared", tablet)
-
-    @staticmethod
-    def line(index, verb, tablet):
-        print(f"{index}\t{verb}\ttablet {tablet.id}\ttable {tablet.table_id}\tshard {tablet.shard_id}"
-              f"\tepoch {tablet.epoch}", flush=True)
+def changes(before, after):
+    """What has happened to the pieces of a table, as (verb, piece). Either may be None."""
+    old = {piece.tablet_id: piece for piece in before.pieces} if before else {}
+    for piece in after.pieces if after else []:
+        known = old.pop(piece.tablet_id, None)
+        if known is None:
+            yield "created", piece
+        elif known.shard_id != piece.shard_id:
+            yield "moved", piece
+        elif known.generation != piece.generation:
+            yield "cleared", piece
+        elif known.mirror_shard_ids != piece.mirror_shard_ids:
+            yield "mirrors", piece
+    for piece in old.values():
+        yield "dropped", piece
 
 
-class Watchdog:
-    """Ends a call of which nothing is heard: a process that stands still keeps its connections."""
+def is_below(table, wanted, tables):
+    while table is not None and table.id not in wanted:
+        table = tables.get(table.partition.parent_id)
+    return table is not None
 
-    def __init__(self, call):
-        self.call = call
-        self.last = time.monotonic()
-        self.is_over = threading.Event()
-        threading.Thread(target=self.watch, daemon=True).start()
 
-    def heard(self):
-        self.last = time.monotonic()
-
-    def watch(self):
-        while not self.is_over.wait(0.2):
-            if time.monotonic() - self.last > SILENCE_SECONDS:
-                self.call.cancel()
-                return
-
-    def stop(self):
-        self.is_over.set()
+def watch(arguments):
+    ended = []
+    for number in signal.SIGTERM, signal.SIGINT:
+        # The first signal ends the program after the next update, and the second one at once.
+        signal.signal(number, lambda *_: sys.exit(0) if ended else ended.append(True))
+    position = Position(arguments.position)
+    router = Router(metadata_log.Replicas(arguments), position.cluster_id, position.index or 0)
+    for update, former in router.updates():
+        # A snapshot at the position shows nothing new. A later one stands for records that are pruned.
+        numbers = [] if update.index == position.index else sorted({*former, *(table.id for table in update.tables)})
+        for number in numbers:
+            before, after = former.get(number), router.tables.get(number)
+            if arguments.table and not is_below(after or before, arguments.table, {**former, **router.tables}):
+                continue
+            for verb, piece in changes(before, after):
+                verb = "is" if update.begins_snapshot and verb == "created" else verb
+                print(f"{update.index}\t{verb}\ttablet {piece.tablet_id}\ttable {number}\tshard {piece.shard_id}"
+                      f"\tepoch {piece.epoch}", flush=True)
+        if update.index != position.index:
+            position.cluster_id = update.cluster_id
+            position.reach(update.index)
+        if ended or arguments.until and update.index >= arguments.until:
+            return
 
 
 def main():
@@ -177,10 +91,7 @@ def main():
     parser.add_argument("--table", type=int, action="append", default=[], help="only this table and its partitions (repeat)")
     parser.add_argument("--position", help="a file that keeps how far this consumer is")
     parser.add_argument("--until", type=int, help="end when this index is reached")
-    watcher = Watcher(parser.parse_args())
-    signal.signal(signal.SIGTERM, watcher.end)
-    signal.signal(signal.SIGINT, watcher.end)
-    watcher.run()
+    watch(parser.parse_args())
 
 
 main()

@@ -1,4 +1,5 @@
 import Metadata
+import SQLTypes
 
 /// The metadata at one index of the log. It never changes, and copies cost nothing.
 public struct ClusterImage: Sendable {
@@ -44,6 +45,15 @@ public struct ClusterImage: Sendable {
   /// Of the table itself, or of all its partitions and pieces.
   public func routes(of table: Table) -> [Route] {
     image.leaves(of: ObjectID(rawValue: table.id)).flatMap { image.tabletsOfTable[$0.id] ?? [] }.compactMap(route)
+  }
+
+  /// The piece of a table or partition that holds the rows with a split key.
+  ///
+  /// - Parameter key: as in PostgreSQL's SQL, without quotes; nil is NULL.
+  public func route(of table: Table, key: String?) throws(LogError) -> Route? {
+    do throws(SQLError) {
+      return try image.tablets(of: ObjectID(rawValue: table.id), holding: [key]).first.flatMap { route($0.id) }
+    } catch { throw .invalid(error.message) }
   }
 
   private func table(_ id: ObjectID) -> Table? {

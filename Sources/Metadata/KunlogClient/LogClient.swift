@@ -85,6 +85,13 @@ public final class LogClient: Sendable {
     return LogChanges(records: await client.records(from: .after(index ?? present)), client: self)
   }
 
+  /// All routes and leaders, and again after each change.
+  ///
+  /// - Parameter index: the record at which the first map stands, unless it is pruned; nil: the present.
+  public func routes(after index: UInt64? = nil) -> RouteChanges {
+    RouteChanges(client: client, index: index ?? 0, owner: self)
+  }
+
   /// A position that is stored in a file, which need not exist yet.
   public func position(in path: String) async throws(LogError) -> LogPosition {
     do throws(MetadataError) { return LogPosition(try await client.position(in: path)) } catch { throw LogError(error) }

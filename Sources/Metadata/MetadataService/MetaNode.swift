@@ -93,6 +93,8 @@ package final class MetaNode {
   private let recorder: MembershipRecorder<MetadataMachine>
   private let admin: GroupAdmin<MetadataMachine>
   private let audit: AuditService
+  private let routes: RouteService
+  private let probe: (any StorageProbe)?
   private var recovery: QuorumRecovery?
   private var isRecordingRecovery = false
   private var removalWatch: RemovalWatch?
@@ -100,8 +102,9 @@ package final class MetaNode {
   package private(set) var isRemoved = false
   private var lock: DirectoryLock?
 
-  package init(_ configuration: MetaNodeConfiguration) {
-    self.configuration = configuration
+  /// - Parameter probe: nil if the cluster has no storage nodes to ask.
+  package init(_ configuration: MetaNodeConfiguration, probe: (any StorageProbe)? = nil) {
+    (self.configuration, self.probe) = (configuration, probe)
     machine = MetadataMachine(node: configuration.nodeID, recentBytes: configuration.recentBytes)
     server = RPCServer(
       host: configuration.host, port: configuration.port, tls: configuration.tls?.acceptingTokens)
@@ -140,6 +143,8 @@ package final class MetaNode {
     }
     audit = AuditService(
       service, dataDirectory: configuration.dataDirectory, archiveDirectory: configuration.archiveFolder)
+    routes = RouteService(service, past: audit.past)
+    routes.probe = probe
   }
 
   /// Opens the data directory, joins the group and starts to listen.
@@ -151,6 +156,7 @@ package final class MetaNode {
       service.register(at: server)
       admin.register(at: server)
       audit.register(at: server)
+      routes.register(at: server)
       recovery = try QuorumRecovery.read(configuration.dataDirectory)
       replica.refuse { [weak self] in self?.isOut($0) ?? false }
       replica.onChange = { [weak self] status in if status.isReady { self?.leads() } }

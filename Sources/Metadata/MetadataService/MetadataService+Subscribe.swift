@@ -4,6 +4,7 @@ import MetadataLog
 import MetadataWire
 import ProtocolMetadata
 import RPC
+import Replica
 
 /// The start of subscriptions.
 extension MetadataService {
@@ -51,6 +52,22 @@ extension MetadataService {
       context, end)
     hub.add(subscription)
     subscription.begin()
+  }
+
+  /// Carries out a cursor's step `readLog`.
+  func read(from index: UInt64, readsArchive: Bool, into cursor: inout SubscriptionCursor) async throws {
+    let entries: [CommittedEntry]
+    do throws(ReplicaError) {
+      entries = try await replica.entries(from: index, limitBytes: 64 * 1024, readsArchive: readsArchive)
+    } catch {
+      guard case .compacted(let first) = error else { throw RPCError(error) }
+      return cursor.logCompacted(firstIndex: first)
+    }
+    // Applied here, but not reported yet by the replica.
+    guard !entries.isEmpty else { return try await loopSleep(milliseconds: 5) }
+    do throws(ApplyError) {
+      try cursor.logRead(entries.map { ($0.index, $0.term, $0.payload) }, machine.image)
+    } catch { throw RPCError(.dataLoss, error.description) }
   }
 
   /// This replica's state, for subscribers.

@@ -17,6 +17,8 @@ final class MetadataService {
   let desk: AppendDesk
   let hub = SubscriptionHub()
   let statistics = MetadataStatistics()
+  /// Called after records that hold more than outcomes of transactions.
+  var onUrgentChange: (@LoopActor () -> Void)?
 
   var machine: MetadataMachine { replica.machine }
 
@@ -24,9 +26,11 @@ final class MetadataService {
     self.clusterID = clusterID
     self.replica = replica
     desk = AppendDesk(clusterID: clusterID, replica: replica)
-    replica.machine.onChange = { [weak desk, hub] isUrgent in
+    replica.machine.onChange = { [weak self, weak desk, hub] isUrgent in
       desk?.settle()
-      if isUrgent { hub.changed() } else { hub.changedQuietly() }
+      guard isUrgent else { return hub.changedQuietly() }
+      hub.changed()
+      self?.onUrgentChange?()
     }
   }
 

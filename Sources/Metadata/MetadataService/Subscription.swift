@@ -23,7 +23,6 @@ final class Subscription {
   /// If a subscriber takes nothing for this long, records read for it are released; the second one is for images.
   private static let stallMilliseconds = 2_000
   private static let imageStallMilliseconds = 60_000
-  private static let batchBytes = 64 * 1024
   /// Steps per turn: a subscriber that is far behind must not block the loop.
   private static let stepsPerTurn = 8
 
@@ -217,19 +216,9 @@ final class Subscription {
   }
 
   private func readLog(from index: UInt64) async throws {
-    let entries: [CommittedEntry]
-    do throws(ReplicaError) {
-      entries = try await service.replica.entries(
-        from: index, limitBytes: Self.batchBytes, readsArchive: request.readArchive)
-    } catch {
-      guard case .compacted(let first) = error else { throw RPCError(error) }
-      return cursor.logCompacted(firstIndex: first)
-    }
-    // Applied here, but not reported yet by the replica.
-    guard !entries.isEmpty else { return try await loopSleep(milliseconds: 5) }
-    do throws(ApplyError) {
-      try cursor.logRead(entries.map { ($0.index, $0.term, $0.payload) }, service.machine.image)
-    } catch { throw RPCError(.dataLoss, error.description) }
+    var reading = cursor
+    try await service.read(from: index, readsArchive: request.readArchive, into: &reading)
+    cursor = reading
   }
 
   // MARK: Subscribers ahead of this replica, and a replica that is cut off

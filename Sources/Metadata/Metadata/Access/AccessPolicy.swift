@@ -62,6 +62,8 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case readIndex = "kunlog.metadata.v1.Metadata/ReadIndex"
   case subscribe = "kunlog.metadata.v1.Metadata/Subscribe"
   case metadataStatus = "kunlog.metadata.v1.Metadata/Status"
+  case watchRoutes = "kunlog.metadata.v1.Routes/Watch"
+  case findPieces = "kunlog.metadata.v1.Routes/Find"
   case imageAt = "kunlog.metadata.v1.Audit/ImageAt"
   case logHead = "kunlog.metadata.v1.Audit/Head"
   case proveRecord = "kunlog.metadata.v1.Audit/ProveRecord"
@@ -130,7 +132,7 @@ extension AccessPolicy {
   package static func roles(_ method: AccessMethod, at node: AccessRole) -> AccessRoles {
     switch method {
     case .append, .appendStream: [.nodes, .admin, .operator]
-    case .readImage, .readIndex, .subscribe, .metadataStatus, .imageAt: .everybody
+    case .readImage, .readIndex, .subscribe, .metadataStatus, .imageAt, .watchRoutes, .findPieces: .everybody
     case .logHead, .proveRecord, .proveConsistency, .searchHistory: .everybody
     case .listMembers, .chronicle, .logStatus, .verifyLog: [.meta, .manager, .admin, .operator, .reader]
     case .changeMembers, .transferLeadership, .workload: [.manager, .admin, .operator]

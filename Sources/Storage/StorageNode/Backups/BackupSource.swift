@@ -31,6 +31,10 @@ final class BackupSource {
     service.machine.neededIndexes.append { [weak self] in
       self?.holds.values.filter { $0.until > ProcessClock.now() }.map { $0.after &+ 1 }.min()
     }
+    service.heldMetadataIndex = { [weak self] in
+      let running = self?.holds.values.filter { $0.after != BackupMethods.released && $0.until > ProcessClock.now() }
+      return running?.compactMap(\.record).min()
+    }
     service.archivedMetadataIndexes = { [weak self] in
       // An archive can go on after its hold has expired, unless the log was trimmed. The next hold removes expired ones.
       self?.holds.filter { $0.value.after != BackupMethods.released }.compactMapValues(\.record) ?? [:]

@@ -40,6 +40,7 @@ final class StorageService {
   private(set) var streams: StreamSource!
   /// Set by `BackupSource`.
   var archivedMetadataIndexes: () -> [Int64: UInt64] = { [:] }
+  var heldMetadataIndex: () -> UInt64? = { nil }
   var backupTimes = BackupTimes()
   /// See `StorageNode.completeStatus`.
   var completeStatus: @LoopActor (inout Kunlog_Storage_V1_StatusResponse) -> Void = { _ in }
@@ -398,7 +399,7 @@ final class StorageService {
       $0.wantedTabletIds = engine.wantedTablets.map(\.rawValue).sorted()
       $0.awaitedNodeIds = fullsync?.awaitedNodes.map(\.rawValue) ?? []
       $0.slotLagBytes = streams.lagBytes
-      $0.archivedMetadataIndexes = archivedMetadataIndexes()
+      ($0.archivedMetadataIndexes, $0.heldMetadataIndex) = (archivedMetadataIndexes(), heldMetadataIndex() ?? 0)
       $0.openTransactions = UInt32(clamping: transactions.count)
       if usage {
         // The load of a copy would be taken for that of its tablet.

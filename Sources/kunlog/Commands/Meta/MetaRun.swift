@@ -94,7 +94,7 @@ struct MetaRun: RoleCommand {
     configuration.archiveBacklogBytes = archiveBacklogMB.map { $0 * 1024 * 1024 }
     configuration.snapshotLogBytes = snapshotMB * 1024 * 1024
     try await NodeProcess.run(node, launch, role: "meta") { fail in
-      let meta = MetaNode(configuration)
+      let meta = MetaNode(configuration, probe: StorageNodeProbe(tls: node.tls))
       meta.onFailure = fail
       let targets = MonitoringTargets(tls: node.tls)
       var monitoring = MonitoringSource(metrics: { meta.metrics }, unreadiness: { meta.unreadiness })
