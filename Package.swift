@@ -205,7 +205,7 @@ let package = Package(
             "RPC", "WireFormat", logging,
           ],
           optimizedForSize),
-        target("MetadataDecisions", ["Metadata", "MySQLTables", "SQLTypes"], unoptimized),
+        target("MetadataDecisions", ["BinaryCoding", "Metadata", "MySQLTables", "SQLTypes"], unoptimized),
         target(
           "MetadataLog",
           ["BinaryCoding", "Metadata", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", "SQLTypes"]),

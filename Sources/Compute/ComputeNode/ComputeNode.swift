@@ -123,7 +123,7 @@ package final class ComputeNode {
       endpoints: configuration.metadataEndpoints, tls: configuration.nodeTLS,
       principal: configuration.name, clusterID: configuration.clusterID)
     following.endpointsFile = configuration.metadataEndpointsFile
-    following.summaryReader = .coordinator
+    (following.summaryReader, following.readsSecrets) = (.coordinator, true)
     metadata = MetadataClient(following)
     let metadata = self.metadata
     storage = StorageClient(clusterID: configuration.clusterID, tls: configuration.nodeTLS) { metadata.image }

@@ -140,7 +140,7 @@ final class RecordFeed {
     var request = MetadataSubscription.Request()
     request.clusterID = client.configuration.clusterID ?? client.image.clusterID
     request.afterIndex = image.index
-    request.wantsImage = needsImage
+    (request.wantsImage, request.readsSecrets) = (needsImage, client.configuration.readsSecrets)
     // If the archive does not go back far enough, the first record reveals it: it does not continue the image.
     request.readsArchive = !needsImage
     return request

@@ -27,9 +27,10 @@ extension MetadataClient {
   /// The image at a moment, from the first meta node that has it.
   /// - Throws: `compacted` if no meta node's history goes back that far, `refused` if the moment is in the future.
   package func image(
-    at moment: HistoryMoment, timeoutMilliseconds: Int = 60_000
+    at moment: HistoryMoment, withSecrets: Bool = false, timeoutMilliseconds: Int = 60_000
   ) async throws(MetadataError) -> Image {
     var request = moment.wire
+    request.withSecrets = withSecrets || configuration.readsSecrets
     request.clusterID = .init(configuration.clusterID?.rawValue ?? [])
     return try await askEach { (endpoint) async throws(MetadataError) in
       try await image(request, at: endpoint, timeoutMilliseconds)

@@ -41,6 +41,8 @@ package final class MetadataClient {
     package var endpointsFile: String?
     /// Set if the image need not have the decisions of others.
     package var summaryReader: OutcomeSummary.Reader?
+    /// Whether it asks for the secrets of seals: to check passwords, or to keep a copy of the metadata.
+    package var readsSecrets = false
     package init(
       endpoints: [MetadataEndpoint], tls: TLSConfiguration? = nil, principal: String, clusterID: ClusterID? = nil
     ) {
@@ -177,7 +179,7 @@ package final class MetadataClient {
     request.afterIndex = image.index
     request.allowsImage = true
     request.wantsImage = !isReady || needsImage
-    request.summaryReader = configuration.summaryReader
+    (request.summaryReader, request.readsSecrets) = (configuration.summaryReader, configuration.readsSecrets)
     return request
   }
 

@@ -48,6 +48,7 @@ package final class MetadataSubscription {
     package var endsAtPresent = false
     /// For audits: see service.proto.
     package var readsArchive = false
+    package var readsSecrets = false
     package var summaryReader: OutcomeSummary.Reader?
     package init() {}
 
@@ -59,7 +60,7 @@ package final class MetadataSubscription {
         $0.wantImage = wantsImage
         $0.families = families.map(\.rawValue)
         $0.endAtPresent = endsAtPresent
-        $0.readArchive = readsArchive
+        ($0.readArchive, $0.withSecrets) = (readsArchive, readsSecrets)
         $0.allowSummaries = summaryReader != nil
         $0.summaryShard = summaryReader?.shard?.rawValue ?? 0
         $0.shards = shards.map(\.rawValue)

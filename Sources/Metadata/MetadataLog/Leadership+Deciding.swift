@@ -1,3 +1,4 @@
+import BinaryCoding
 import Metadata
 import MetadataDecisions
 import MetadataWire
@@ -35,11 +36,24 @@ extension Leadership {
           return .settle(.rejected(.outdatedPlan), settlement)
         }
       }
-      return record(events, request, timeMicroseconds)
+      return record(sealed(events), request, timeMicroseconds)
     }
   }
 
   private var settlement: Settlement { Settlement(term: term, index: speculation.index) }
+
+  /// The events with a seal on each secret that has none.
+  private func sealed(_ events: [Event]) -> [Event] {
+    var level = speculation.featureLevel
+    if case .clusterCreated(_, _, let first)? = events.first { level = first }
+    guard level >= FeatureLevel.audits else { return events }
+    return events.mappingSecrets { text, role in
+      guard !SealedText.isSealed(text) else { return text }
+      var salt = SHA256()
+      salt.update(saltSeed + speculation.hash.bytes + text.utf8)
+      return SealedText.make(text, salt: salt.finish(), isExposed: role.flatMap { speculation.roles[$0] }?.verifier == text)
+    } ?? events
+  }
 
   private func record(_ events: [Event], _ request: AppendRequest, _ timeMicroseconds: Int64) -> AppendVerdict {
     let (previousIndex, previousHash) = (speculation.index, speculation.hash)

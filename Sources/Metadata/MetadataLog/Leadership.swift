@@ -24,9 +24,10 @@ struct Leadership: Sendable {
 
   /// The feature level that this program supports.
   let understands: UInt32
+  let saltSeed: [UInt8]
 
-  init(term: UInt64, _ image: Image, _ names: NameHistory, understands: UInt32) {
-    self.names = names
+  init(term: UInt64, _ image: Image, _ names: NameHistory, understands: UInt32, saltSeed: [UInt8]) {
+    (self.names, self.saltSeed) = (names, saltSeed)
     self.term = term
     self.understands = understands
     speculation = image

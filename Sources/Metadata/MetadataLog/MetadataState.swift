@@ -23,6 +23,8 @@ package struct MetadataState: Sendable {
   package let mutants: MetadataMutants
   /// The feature level that this program supports.
   package let understands: UInt32
+  /// Random bytes that only this process knows, from which the salts of seals are derived.
+  package var saltSeed: [UInt8] = []
   /// The last record that holds more than outcomes of transactions. Shards hear of those from their coordinators, so
   /// subscribers need them less urgently.
   package private(set) var urgentIndex: UInt64 = 0
@@ -114,12 +116,8 @@ package struct MetadataState: Sendable {
 
   /// Called at each change of this replica's leadership. With `isLeader`, all earlier terms' entries must be applied.
   package mutating func leadershipChanged(isLeader: Bool, term: UInt64) {
-    if mutants.contains(.keepsSpeculation) {
-      if let leadership { stale = leadership.speculation }
-      leadership = isLeader ? Leadership(term: term, stale ?? image, names, understands: understands) : nil
-      return
-    }
-    leadership = isLeader ? Leadership(term: term, image, names, understands: understands) : nil
+    if mutants.contains(.keepsSpeculation), let leadership { stale = leadership.speculation }
+    leadership = isLeader ? Leadership(term: term, stale ?? image, names, understands: understands, saltSeed: saltSeed) : nil
   }
 }
 

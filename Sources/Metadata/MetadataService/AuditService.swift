@@ -44,7 +44,7 @@ final class AuditService {
       } else {
         image = try await past.image(at: try moment(request))
       }
-      var encoder = ImageEncoder(context.masksPasswords ? image.masked : image)
+      var encoder = ImageEncoder(image.disclosed(context.disclosure(withSecrets: request.withSecrets)))
       while let part = try encoder.next() {
         try await writer.send(.with { $0.part = .init(part) })
         // Let the loop do other work during a large image.
@@ -55,7 +55,7 @@ final class AuditService {
       try service.check(request.clusterID)
       try await service.machine.archive?.readChronicle { stored in
         var part = stored
-        if context.masksPasswords { part.records = try stored.records.map { try $0.masked() } }
+        part.records = try stored.records.map { try $0.disclosed(context.disclosure()) }
         try await writer.send(part)
       }
     }
@@ -67,7 +67,7 @@ final class AuditService {
       // Without a leader, what this node has is still worth reading.
       if replica.status.leaderID != nil { try? await service.confirm() }
       do {
-        try await history.search(query, firstImageIndex: past.firstIndex, masksPasswords: context.masksPasswords) {
+        try await history.search(query, firstImageIndex: past.firstIndex, context.disclosure()) {
           try await writer.send($0)
         }
       } catch let error as ReplicaError { throw RPCError(.unavailable, "\(error)") }
@@ -81,7 +81,7 @@ final class AuditService {
     server.handle(AuditMethods.proveRecord) { [self] request, context in
       try service.check(request.clusterID)
       let proof = try await proof(of: request.index, count: request.count)
-      if context.masksPasswords, try proof.record.opened().holdsPassword {
+      if context.disclosure() == .withoutPasswords, try proof.record.opened().holdsPassword {
         throw RPCError(
           .permissionDenied,
           "record \(request.index) holds a password, and its proof contains its bytes: use an admin's certificate")

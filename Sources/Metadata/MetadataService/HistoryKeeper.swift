@@ -137,7 +137,7 @@ final class HistoryKeeper {
   // MARK: Searching
 
   func search(
-    _ query: HistoryQuery, firstImageIndex: UInt64, masksPasswords: Bool,
+    _ query: HistoryQuery, firstImageIndex: UInt64, _ disclosure: Disclosure,
     send: @LoopActor (Response) async throws -> Void
   ) async throws {
     try await catchUp()
@@ -158,7 +158,7 @@ final class HistoryKeeper {
           guard let result = holder.index.find(query, head, in: record) else { continue }
           let sealed = Kunlog_Metadata_V1_SealedRecord(
             index: entry.index, term: entry.term, hash: record.hash, body: entry.body)
-          found.append(result.wire(masksPasswords && result.holdsPassword ? try sealed.masked() : sealed))
+          found.append(result.wire(result.holdsPassword ? try sealed.disclosed(disclosure) : sealed))
         }
         return found
       }

@@ -31,7 +31,9 @@ final class MetadataMachine: StateMachine {
 
   /// - Parameter recentBytes: how many bytes of records are kept in memory for subscribers that keep up.
   nonisolated init(node: Metadata.NodeID, recentBytes: Int) {
-    state = MetadataState(recentBytes: recentBytes)
+    var state = MetadataState(recentBytes: recentBytes)
+    state.saltSeed = (0..<32).map { _ in UInt8.random(in: 0...255) }
+    self.state = state
     labels = LabelClock(node: node.rawValue, isMeta: true)
   }
 

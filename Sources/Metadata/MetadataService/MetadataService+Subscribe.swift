@@ -47,9 +47,9 @@ extension MetadataService {
     _ context: RPCContext, _ end: RPCStreamEnd
   ) {
     guard !context.isCancelled else { return }
+    let disclosure = place.filter.passesRoles ? context.disclosure(withSecrets: request.withSecrets) : .withoutVerifiers
     let subscription = Subscription(
-      self, request, SubscriptionCursor(place), hub.group(place.filter, masksPasswords: context.masksPasswords), writer,
-      context, end)
+      self, request, SubscriptionCursor(place), hub.group(place.filter, disclosure), writer, context, end)
     hub.add(subscription)
     subscription.begin()
   }

@@ -55,10 +55,10 @@ final class MetadataService {
       try await confirm()
       return .with { $0.index = machine.image.index }
     }
-    server.handleStream(MetadataMethods.readImage) { [self] request, writer, _ in
+    server.handleStream(MetadataMethods.readImage) { [self] request, writer, context in
       try check(request.clusterID)
       if !request.allowStale { try await confirm() }
-      var encoder = ImageEncoder(machine.image)
+      var encoder = ImageEncoder(machine.image.disclosed(context.disclosure()))
       while let part = try encoder.next() {
         try await writer.send(try Kunlog_Metadata_V1_ImagePart(serializedBytes: part))
         // Let the loop do other work during a large image.

@@ -15,17 +15,17 @@ final class SealedRecords {
   private var messages: [UInt64: Message] = [:]
   private var sizeBytes = 0
 
-  /// Whether they are for callers who may not read passwords.
-  let masksPasswords: Bool
+  let disclosure: Disclosure
 
-  nonisolated init(masksPasswords: Bool) { self.masksPasswords = masksPasswords }
+  nonisolated init(_ disclosure: Disclosure) { self.disclosure = disclosure }
 
   func message(_ element: RecentRecords.Element) throws(RPCError) -> Message {
     if let known = messages[element.index] { return known }
     var record = Kunlog_Metadata_V1_SealedRecord(
       index: element.index, term: element.term, hash: element.hash, body: element.body)
-    if masksPasswords {
-      do throws(WireError) { record = try record.masked() } catch { throw RPCError(.dataLoss, error.description) }
+    if disclosure == .secrets, record.body.count < element.body.count { record.body = .init(element.body) }
+    do throws(WireError) { record = try record.disclosed(disclosure) } catch {
+      throw RPCError(.dataLoss, error.description)
     }
     let message = try Message(.with { $0.record = record })
     // Subscribers that keep up request the same few records, so it does not matter which one is the oldest.
@@ -49,9 +49,9 @@ final class SealedRecords {
 }
 
 extension RPCContext {
-  /// Whether the caller gets records without the passwords that older versions have recorded. Nodes and admins get the
-  /// logged bytes.
-  @LoopActor var masksPasswords: Bool {
-    AppendDesk.Asker(self)?.caller.identity.roles.isDisjoint(with: [.nodes, .admin]) ?? false
+  /// What the caller may see.
+  @LoopActor func disclosure(withSecrets: Bool = false) -> Disclosure {
+    let isTrusted = AppendDesk.Asker(self)?.caller.identity.roles.isDisjoint(with: [.nodes, .admin]) != true
+    return !isTrusted ? .withoutPasswords : withSecrets ? .secrets : .hashed
   }
 }

@@ -193,7 +193,7 @@ final class Subscription {
 
   private func send(_ image: Image) async throws {
     service.statistics.sentImages &+= 1
-    var encoder = ImageEncoder(image)
+    var encoder = ImageEncoder(image.disclosed(group.sealed.disclosure))
     while !isOver, let part = try encoder.next() {
       try await awaitRoom()
       try send(.init(.with { $0.image = .init(part) }))

@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import MetadataLog
+import MetadataWire
 import RPC
 
 /// All subscriptions of a node. When there are new records, it serves them connection by connection, so that each
@@ -18,7 +19,7 @@ final class SubscriptionHub: TurnParticipant {
 
   private struct GroupKey: Hashable {
     var filter: SubscriptionFilter
-    var masksPasswords: Bool
+    var disclosure: Disclosure
   }
 
   /// The longest pause between two passes.
@@ -30,8 +31,7 @@ final class SubscriptionHub: TurnParticipant {
   /// How often a subscription is checked for a due bookmark or a stall.
   private static let sweepMilliseconds = 250
 
-  private let logged = SealedRecords(masksPasswords: false)
-  private let masked = SealedRecords(masksPasswords: true)
+  private var sealed: [Disclosure: SealedRecords] = [:]
   private(set) var count = 0
   private var peers: [Peer] = []
   private var places: [ObjectIdentifier: Int] = [:]
@@ -51,11 +51,11 @@ final class SubscriptionHub: TurnParticipant {
 
   // MARK: Subscribers
 
-  func group(_ filter: SubscriptionFilter, masksPasswords: Bool) -> FilterGroup {
-    let key = GroupKey(filter: filter, masksPasswords: masksPasswords)
+  func group(_ filter: SubscriptionFilter, _ disclosure: Disclosure) -> FilterGroup {
+    let key = GroupKey(filter: filter, disclosure: disclosure)
     if let group = groups[key] { return group }
-    let group = FilterGroup(filter, masksPasswords ? masked : logged)
-    groups[key] = group
+    let group = FilterGroup(filter, sealed[disclosure] ?? SealedRecords(disclosure))
+    (groups[key], sealed[disclosure]) = (group, group.sealed)
     return group
   }
 
@@ -81,7 +81,7 @@ final class SubscriptionHub: TurnParticipant {
     count -= 1
     let group = subscription.group
     group.members -= 1
-    if group.members == 0 { groups[GroupKey(filter: group.filter, masksPasswords: group.sealed.masksPasswords)] = nil }
+    if group.members == 0 { groups[GroupKey(filter: group.filter, disclosure: group.sealed.disclosure)] = nil }
     peers[place].subscriptions.remove(at: position)
     guard peers[place].subscriptions.isEmpty else { return }
     places[peers[place].key] = nil

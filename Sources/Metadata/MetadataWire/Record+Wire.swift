@@ -33,39 +33,6 @@ extension Record {
   }
 }
 
-/// A record as transmitted: its position, its hash, and the body as logged.
-extension Kunlog_Metadata_V1_SealedRecord {
-  /// From the logged bytes.
-  package init(index: UInt64, term: UInt64, hash: RecordHash, body: [UInt8]) {
-    self.init()
-    self.index = index
-    self.term = term
-    self.hash = hash.withBytes { .init($0) }
-    self.body = .init(body)
-  }
-
-  /// The same without the password that an older version has recorded, if there is one.
-  package func masked() throws(WireError) -> Self {
-    var content = try RecordBody(decoding: [UInt8](body))
-    guard content.events.contains(where: { $0.masked != nil }) else { return self }
-    content.events = content.events.map { $0.masked ?? $0 }
-    var masked = self
-    (masked.body, masked.isMasked) = (.init(try content.encoded()), true)
-    return masked
-  }
-
-  /// The record, after its hash was checked against its content; that of a masked record cannot be checked. The reader
-  /// must check that it continues its chain.
-  package func opened() throws(WireError) -> Record {
-    var record = try Record(body: [UInt8](body), index: index, term: term)
-    if isMasked, record.holdsPassword, let logged = RecordHash([UInt8](hash)) { record.hash = logged }
-    guard hash.elementsEqual(record.hash.bytes) else {
-      throw .corrupt("record \(index): its hash does not match its content")
-    }
-    return record
-  }
-}
-
 /// Encodes a message. Fails only for missing required fields, which proto3 does not have, or beyond 2 GB.
 func bytes(of message: some Message) throws(WireError) -> [UInt8] {
   do { return try message.serializedBytes() } catch { throw .malformed("message to encode: \(error)") }

@@ -46,8 +46,14 @@ package struct RecordBody: Sendable, Hashable {
     requestDigest = record.requestDigest
   }
 
-  /// The bytes to log.
+  /// The bytes to log: the secrets, if there are any, then the body with their seals.
   package func encoded() throws(WireError) -> [UInt8] {
+    guard let sealed = events.mappingSecrets({ text, _ in SealedText.seal(of: text) }) else { return try encoded(events) }
+    let secrets = events.secrets.filter { SealedText.seal(of: $0) != $0 }
+    return [0] + Array(secrets.joined(separator: "\n").utf8) + [0] + (try encoded(sealed))
+  }
+
+  private func encoded(_ events: [Event]) throws(WireError) -> [UInt8] {
     var writer = FieldWriter(capacity: 900)
     writer.integer(1, UInt64(bitPattern: timeMicroseconds))
     writer.string(2, principal)
@@ -63,9 +69,24 @@ package struct RecordBody: Sendable, Hashable {
   /// From the logged bytes.
   package init(decoding bytes: [UInt8]) throws(WireError) {
     let result: Result<RecordBody, WireError> = bytes.withUnsafeBytes { buffer in
-      do throws(WireError) { return .success(try RecordBody(reading: buffer)) } catch { return .failure(error) }
+      do throws(WireError) {
+        let length = RecordHash.secretsLength(in: buffer)
+        var body = try RecordBody(reading: UnsafeRawBufferPointer(rebasing: buffer[length...]))
+        if length > 0 { try body.restore(secrets: String(decoding: buffer[1..<length - 1], as: UTF8.self)) }
+        return .success(body)
+      } catch { return .failure(error) }
     }
     self = try result.get()
+  }
+
+  @inline(never) private mutating func restore(secrets lines: String) throws(WireError) {
+    let secrets = lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+    let seals = Set(events.secrets)
+    guard secrets.allSatisfy({ SealedText.isGenuine($0) && seals.contains(SealedText.seal(of: $0)) }) else {
+      throw .corrupt("record: a secret does not match its seal")
+    }
+    let bySeal = Dictionary(secrets.map { (SealedText.seal(of: $0), $0) }) { first, _ in first }
+    events = events.mappingSecrets { text, _ in bySeal[text] ?? text } ?? events
   }
 
   private init(reading bytes: UnsafeRawBufferPointer) throws(WireError) {

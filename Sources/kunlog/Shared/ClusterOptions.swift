@@ -99,18 +99,20 @@ struct ClusterOptions: ParsableArguments {
 
   /// A client that does not follow the log.
   @LoopActor
-  func client(principal: String) throws -> MetadataClient {
+  func client(principal: String, readsSecrets: Bool = false) throws -> MetadataClient {
     var configuration = MetadataClient.Configuration(
       endpoints: try metaEndpoints(), tls: try tls(), principal: principal)
-    configuration.endpointsFile = endpointsFile
+    (configuration.endpointsFile, configuration.readsSecrets) = (endpointsFile, readsSecrets)
     return MetadataClient(configuration)
   }
 
   /// A client that has received its image.
   /// - Throws: if no meta node answers in time.
   @LoopActor
-  func connect(principal: String, timeoutMilliseconds: Int = 5000) async throws -> MetadataClient {
-    let client = try client(principal: principal)
+  func connect(principal: String, readsSecrets: Bool = false, timeoutMilliseconds: Int = 5000) async throws
+    -> MetadataClient
+  {
+    let client = try client(principal: principal, readsSecrets: readsSecrets)
     client.start()
     let limit = LoopTimer(afterMilliseconds: timeoutMilliseconds) { client.stop() }
     await client.ready()

@@ -1,7 +1,7 @@
 /// The form in which the log stores a role's password: a verifier of SCRAM-SHA-256 as in PostgreSQL's
 /// `pg_authid.rolpassword`, `SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>`. A blank and the
 /// verifier of `mysql_native_password` may follow: `*` and 40 hexadecimal digits. Apart from the hashes of imported
-/// MySQL accounts, the log accepts nothing else.
+/// MySQL accounts, the log accepts nothing else. From feature level 30 on, it stores them as `SealedText`.
 package enum RoleVerifier {
   /// A key of 32 bytes in base64.
   private static let keyLengthBytes = 44
@@ -19,8 +19,9 @@ package enum RoleVerifier {
     }
   }
 
-  /// The verifiers of the two protocols.
-  package static func parts(_ text: String) -> (scram: String, native: String?) {
+  /// The verifiers of the two protocols. Those of a seal without its secret match no password.
+  package static func parts(_ stored: String) -> (scram: String, native: String?) {
+    let text = SealedText.opened(stored) ?? stored
     if text.hasPrefix(nativePrefix) { return (text, "*" + String(text.dropFirst(nativePrefix.count))) }
     guard let blank = text.firstIndex(of: " ") else { return (text, nil) }
     return (String(text[..<blank]), String(text[blank...].dropFirst()))
@@ -29,6 +30,7 @@ package enum RoleVerifier {
   /// Whether a text has this form, which does not reveal the password.
   package static func isWellFormed(_ whole: String) -> Bool {
     if isImported(whole) { return true }
+    if SealedText.isSealed(whole) { return false }
     let (text, native) = Self.parts(whole)
     if let native, native.utf8.count != 41 || native.first != "*" || !native.dropFirst().allSatisfy(\.isHexDigit) {
       return false

@@ -322,7 +322,7 @@ package struct RoleDefinition: Sendable, Hashable {
   package var canCreateRole: Bool
   /// -1: no limit.
   package var connectionLimit: Int32
-  /// `SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey`; nil: cannot log in with a password.
+  /// See `RoleVerifier`; nil: cannot log in with a password.
   package var verifier: String?
   package init(
     id: ObjectID, name: String, isSuperuser: Bool = false, canLogin: Bool = true, canCreateDatabase: Bool = false,

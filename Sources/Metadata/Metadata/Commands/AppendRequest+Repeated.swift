@@ -11,7 +11,8 @@ extension AppendRequest {
   package func recordedDigest(_ events: [Event]) -> UInt64 {
     guard let digest else { return 0 }
     var hasher = SHA256()
-    hasher.update(digest.bytes)
+    // The salts keep readers from testing their guesses of a password against the digest.
+    hasher.update(digest.bytes + events.secrets.flatMap(\.utf8))
     return hasher.finish().prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
   }
 

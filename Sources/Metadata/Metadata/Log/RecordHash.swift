@@ -42,15 +42,25 @@ package struct RecordHash: Sendable, Hashable, CustomStringConvertible {
   }
 
   /// SHA-256 of index and term (8 bytes each, little-endian), and the record's body as encoded by the leader
-  /// (`RecordBody` in record.proto) and logged by every replica. The body includes the hash of the record before.
+  /// (`RecordBody` in record.proto). The body includes the hash of the record before.
+  ///
+  /// - Parameter body: with or without the secrets that are logged before it.
   package static func of(index: UInt64, term: UInt64, body: [UInt8]) -> RecordHash {
     var hash = RecordHash.zero
     withUnsafeBytes(of: (index.littleEndian, term.littleEndian)) { place in
-      body.withUnsafeBytes { body in
+      body.withUnsafeBytes { logged in
+        let body = UnsafeRawBufferPointer(rebasing: logged[secretsLength(in: logged)...])
         withUnsafeMutableBytes(of: &hash.words) { SHA256.digest(place, body, into: $0) }
       }
     }
     return hash
+  }
+
+  /// The number of logged bytes before a record's body. Secrets stand there as lines of `SealedText` between two zero bytes. No
+  /// protobuf message begins with that byte.
+  package static func secretsLength(in logged: UnsafeRawBufferPointer) -> Int {
+    guard logged.first == 0, let end = logged.dropFirst().firstIndex(of: 0) else { return 0 }
+    return end + 1
   }
 
   /// The hash of a leaf of the record tree, from the record's hash (RFC 9162, section 2.1.1).

@@ -64,6 +64,9 @@ package struct SubscriptionFilter: Sendable, Hashable {
   /// Whether everything passes.
   package var isEmpty: Bool { families == nil && shards == nil && objects == nil }
 
+  /// Whether the events of roles pass.
+  package var passesRoles: Bool { families?.contains(.roles) ?? true && objects == nil }
+
   /// Whether at least one of a record's events matches.
   /// - Parameter subjects: see `EventSubject.of`.
   package func passes(_ recordFamilies: EventFamilies, _ subjects: [EventSubject]) -> Bool {

@@ -52,7 +52,8 @@ extension Describer {
   private func fields(_ role: RoleDefinition) -> [Field] {
     let digest = role.verifier.map { verifier in
       var hash = SHA256()
-      hash.update(Array(verifier.utf8))
+      // The digest of a hash without a salt would confirm a guessed password.
+      if !verifier.hasPrefix(RoleVerifier.nativePrefix) { hash.update(Array(SealedText.seal(of: verifier).utf8)) }
       return ByteaText.hexadecimal(Array(hash.finish().prefix(4)))
     }
     return [

@@ -124,7 +124,9 @@ struct CatalogEventText {
       phrase.count > Self.longestChange ? phrase.prefix(Self.longestChange) + "…" : phrase
     }
     var changes = former.name == object.name ? [] : ["renamed from \(former.name)"]
-    if case (.role(let old), .role(let new)) = (former, object), old.verifier != new.verifier {
+    if case (.role(let old), .role(let new)) = (former, object), old.verifier != new.verifier,
+      !(new.verifier.map { SealedText.isSealed($0) && SealedText.isExposed($0) } ?? false)
+    {
       changes.append(new.verifier == nil ? "password removed" : "new password")
     }
     let (before, after) = (phrases(former), phrases(object))

@@ -31,13 +31,7 @@ extension Record {
 extension Event {
   /// Without the verifier of a password.
   package var withoutSecrets: Event {
-    switch self {
-    case .roleCreated(var role), .roleAltered(var role):
-      role.verifier = role.verifier.map { _ in "[hidden]" }
-      if case .roleCreated = self { return .roleCreated(role) }
-      return .roleAltered(role)
-    default: return masked ?? self
-    }
+    mappingSecrets { _, _ in "[hidden]" } ?? masked ?? self
   }
 }
 

@@ -37,7 +37,7 @@ struct RoleDecider {
     switch change.password {
     case .verifier(let verifier):
       try checkVerifier(verifier, of: role.name)
-      role.verifier = verifier
+      if role.verifier.flatMap(SealedText.opened) != verifier { role.verifier = verifier }
     case .none?: role.verifier = nil
     case nil: break
     }

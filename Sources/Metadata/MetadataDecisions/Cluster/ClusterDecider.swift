@@ -1,3 +1,4 @@
+import BinaryCoding
 import Metadata
 import SQLTypes
 
@@ -40,7 +41,9 @@ struct ClusterDecider {
       throw Rejection(
         .invalidParameterValue, "a setting has a name of 1 to 128 bytes and a value of at most 4096 bytes")
     }
-    if name.hasPrefix(AccessToken.settingsPrefix), let value, AccessToken(settingName: name, value: value) == nil {
+    if name == SigningKeys.secretName || name.hasPrefix(SigningKeys.keyPrefix) {
+      try checkSigningKey(name, value)
+    } else if name.hasPrefix(AccessToken.settingsPrefix), let value, AccessToken(settingName: name, value: value) == nil {
       // Whatever this was meant to be, it must not stay in the log forever: it may be a secret.
       throw Rejection(
         .invalidParameterValue, "the setting \"\(name)\" holds no digest of a token",
@@ -50,6 +53,20 @@ struct ClusterDecider {
     guard decision.image.settings[name] != value else { return }
     if name == ShardClass.defaultSettingName, let value { try PlacementDecider(decision).checkDefaultClass(value) }
     decision.emit(.settingChanged(name: name, value: value))
+  }
+
+  /// Keys are only added.
+  private func checkSigningKey(_ name: String, _ value: String?) throws(Rejection) {
+    try decision.require(FeatureLevel.audits, "signed heads")
+    let next = SigningKeys.keyPrefix + "\(SigningKeys(decision.image).all.count + 1)"
+    let isValid =
+      name == SigningKeys.secretName
+      ? value.flatMap { Base64.decode($0) }.map { $0.count == 32 && Base64.encode($0) == value } == true
+      : name == next && value.flatMap(SigningKeys.Key.init) != nil
+    guard !isValid else { return }
+    throw Rejection(
+      .invalidParameterValue, "the setting \"\(name)\" can only get the next signing key",
+      hint: "Keys are made by: kunlog log key --rotate")
   }
 
   // Nodes.

@@ -10,7 +10,7 @@ import Passwords
 struct AccessCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "access", abstract: "Manage access tokens and the passwords of SQL roles.",
-    subcommands: [AccessTokenCommand.self, AccessPassword.self])
+    subcommands: [AccessTokenCommand.self, AccessPassword.self, AccessExposed.self])
 }
 
 /// `kunlog access token`.

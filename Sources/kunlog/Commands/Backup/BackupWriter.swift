@@ -25,7 +25,7 @@ final class BackupWriter {
     (self.repository, self.leftOut) = (repository, leftOut)
     tls = try cluster.tls()
     channels = NodeChannels(tls: tls)
-    client = try await cluster.connect(principal: "backup")
+    client = try await cluster.connect(principal: "backup", readsSecrets: true)
   }
 
   func close() {

@@ -70,7 +70,7 @@ enum LogHistory {
     defer { channel.close() }
     var request = MetadataSubscription.Request()
     request.afterIndex = from.map { $0 > 0 ? $0 - 1 : 0 } ?? 0
-    request.readsArchive = true
+    (request.readsArchive, request.readsSecrets) = (true, client.configuration.readsSecrets)
     request.endsAtPresent = true
     let subscription = MetadataSubscription(request, on: channel)
     defer { subscription.cancel() }

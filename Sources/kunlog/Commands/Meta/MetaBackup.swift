@@ -16,8 +16,8 @@ struct MetaBackup: AsyncParsableCommand {
     commandName: "backup", abstract: "Write the metadata and its history into a file.",
     discussion: """
       The backup is taken online, and verified after it is written. It holds the metadata at one position of the \
-      metadata log, and the log's records up to that position. Protect the file, because it contains password \
-      verifiers.
+      metadata log, and the log's records up to that position. Protect the file: if an admin makes it, it contains \
+      password verifiers and the signing key.
       It contains no table rows; kunlog backup saves both rows and metadata.
       """)
 
@@ -34,13 +34,18 @@ struct MetaBackup: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let client = try await cluster.connect(principal: "operator")
+    let client = try await cluster.connect(principal: "operator", readsSecrets: true)
     defer { client.stop() }
     let tls = try cluster.tls()
     try await client.catchUp()
     let image = client.image
     guard image.clusterID != nil, image.index > 0 else {
       throw CommandFailure(description: "The log does not contain a cluster yet: there is nothing to back up.")
+    }
+    if image.lacksSecrets {
+      StandardStream.error.write(
+        "warning: this backup lacks passwords, because only an admin may read them. "
+          + "After a restore, set each with: kunlog access password ROLE\n")
     }
     let path = self.path(image)
     guard !FileSystem.exists(path) else {

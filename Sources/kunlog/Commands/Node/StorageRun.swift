@@ -104,7 +104,7 @@ struct StorageRun: RoleCommand {
       var metadata = MetadataClient.Configuration(
         endpoints: endpoints, tls: tls, principal: name, clusterID: configuration.clusterID)
       metadata.endpointsFile = configuration.dataDirectory + "/meta-nodes"
-      metadata.summaryReader = .replica(of: configuration.shardID)
+      (metadata.summaryReader, metadata.readsSecrets) = (.replica(of: configuration.shardID), true)
       let client = MetadataClient(metadata)
       let (engine, feed) = (Self.engine(in: configuration.engineDirectory), FollowedMetadata(client))
       let wrapper = server.map {

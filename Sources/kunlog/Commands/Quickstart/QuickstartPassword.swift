@@ -32,7 +32,9 @@ struct QuickstartPassword {
   @LoopActor
   func apply(_ client: MetadataClient, layout: ClusterLayout, directory: ClusterDirectory) async throws -> Origin {
     try await client.catchUp(timeoutMilliseconds: 30_000)
-    let verifier = client.image.roles[WellKnown.firstRole]?.verifier.flatMap {
+    // The client also serves the console, so its own image has no secrets.
+    let image = try await client.image(at: .index(client.image.index), withSecrets: true)
+    let verifier = image.roles[WellKnown.firstRole]?.verifier.flatMap {
       SCRAMVerifier(RoleVerifier.parts($0).scram)
     }
     func isCurrent(_ password: String) -> Bool { verifier?.matches(password, cryptography: .openSSL) == true }
