@@ -183,6 +183,9 @@ def backup(trial: Trial) -> None:
     trial.cluster.stop()
     shutil.rmtree(trial.cluster.data)
     trial.cluster = original
+    # Replicas keep their logs for an hour after a backup, and later scenarios wait for a compaction.
+    for holds in original.data.glob("storage-*/backup-holds"):
+        holds.unlink()
     trial.restart()
 
 
