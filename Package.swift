@@ -201,8 +201,8 @@ let package = Package(
         target(
           "MetadataClient",
           [
-            "MetadataRPC", "Metadata", "MetadataAudit", "MetadataWire", "Metrics", "ProtocolMetadata", "EventLoop",
-            "RPC", "WireFormat", logging,
+            "BinaryCoding", "MetadataRPC", "Metadata", "MetadataAudit", "MetadataWire", "Metrics", "ProtocolMetadata",
+            "EventLoop", "RPC", "SQLTypes", "WireFormat", logging,
           ],
           optimizedForSize),
         target("MetadataDecisions", ["BinaryCoding", "Metadata", "MySQLTables", "SQLTypes"], unoptimized),
@@ -244,7 +244,7 @@ let package = Package(
             "AccessControl", "KunlogClient", "Metadata", "MetadataAudit", "MetadataClient", "MetadataService",
             "MetadataWire", "ProtocolMetadata",
             "ReplicationGroup", "ProtocolRaft", "Raft", "Metrics", "EventLoop", "RPC", "SQLTypes", "LogStore",
-            "SegmentedLog", "TestAddresses",
+            "SegmentedLog", "TestAddresses", "TestChance",
           ]),
         tests(
           "MetaFaultTests",
@@ -272,7 +272,9 @@ let package = Package(
             "EventLoop", "Metadata", "MySQLClient", "MySQLTables", "SQLTypes", "SQLite", "TabletSQL", "TestAddresses",
             "TestChance", "TestMySQL",
           ]),
-        tests("MetadataLogTests", ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "SQLTypes"]),
+        tests(
+          "MetadataLogTests",
+          ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "ProtocolMetadata", "SQLTypes"]),
       ]),
     area(
       "SQL",

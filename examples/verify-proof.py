@@ -82,6 +82,10 @@ if arguments.head and json.load(open(arguments.head, encoding="utf-8")) != head:
     refuse("the proof's head is not the one that was written down")
 if arguments.first and json.load(open(arguments.first, encoding="utf-8")) != proof.get("first"):
     refuse("the proof does not begin at the head that was written down")
+if proof.get("tree") == "permanent":
+    # The routine records are pruned, so the path is in the tree of the permanent ones.
+    for one in head, proof.get("first", dict(head)):
+        one["count"], one["root"] = one["permanent_count"], one["permanent_root"]
 if "record" in proof:
     record, place = proof["record"], proof["leaf"]
     body = base64.b64decode(record["body"], validate=True)

@@ -19,7 +19,7 @@ package struct RecordProof: Sendable {
     record = try wire.record.opened()
     body = [UInt8](wire.record.body)
     leaf = wire.leaf
-    path = try hashes(wire.path.map { [UInt8]($0) })
+    path = try RecordHash.list(wire.path)
   }
 
   /// Whether the path leads from the record to the head's root.
@@ -37,20 +37,11 @@ package struct ConsistencyProof: Sendable {
   init(wire: Kunlog_Metadata_V1_ConsistencyProof) throws(WireError) {
     first = try LogHead(wire: wire.first)
     second = try LogHead(wire: wire.second)
-    path = try hashes(wire.path.map { [UInt8]($0) })
+    path = try RecordHash.list(wire.path)
   }
 
   /// Whether the path leads to both roots.
   package var isValid: Bool {
     TreeProof.isConsistent((first.count, first.root), (second.count, second.root), path: path)
   }
-}
-
-private func hashes(_ list: [[UInt8]]) throws(WireError) -> [RecordHash] {
-  var hashes: [RecordHash] = []
-  for bytes in list {
-    guard let hash = RecordHash(bytes) else { throw .malformed("path of a proof") }
-    hashes.append(hash)
-  }
-  return hashes
 }

@@ -25,11 +25,13 @@ package enum HistoryMoment: Sendable, Hashable {
 /// Past states of the metadata.
 extension MetadataClient {
   /// The image at a moment, from the first meta node that has it.
+  /// - Parameter allowsPruned: accepts the result of `Image.applyPermanent`.
   /// - Throws: `compacted` if no meta node's history goes back that far, `refused` if the moment is in the future.
   package func image(
-    at moment: HistoryMoment, withSecrets: Bool = false, timeoutMilliseconds: Int = 60_000
+    at moment: HistoryMoment, withSecrets: Bool = false, allowsPruned: Bool = false, timeoutMilliseconds: Int = 60_000
   ) async throws(MetadataError) -> Image {
     var request = moment.wire
+    request.allowPruned = allowsPruned
     request.withSecrets = withSecrets || configuration.readsSecrets
     request.clusterID = .init(configuration.clusterID?.rawValue ?? [])
     return try await askEach { (endpoint) async throws(MetadataError) in
@@ -48,7 +50,7 @@ extension MetadataClient {
   }
 
   /// The head of the log with this many records; nil: with all committed ones.
-  package func head(count: UInt64? = nil, timeoutMilliseconds: Int = 5_000) async throws(MetadataError) -> LogHead {
+  package func head(count: UInt64? = nil, timeoutMilliseconds: Int = 60_000) async throws(MetadataError) -> LogHead {
     let request = Kunlog_Metadata_V1_HeadRequest.with {
       $0.clusterID = .init(configuration.clusterID?.rawValue ?? [])
       $0.count = count ?? 0
@@ -57,15 +59,23 @@ extension MetadataClient {
     return try opened { () throws(WireError) in try LogHead(wire: wire) }
   }
 
+  /// The same with a signature, unless the head is older than feature level 30.
+  package func signedHead(count: UInt64? = nil) async throws(MetadataError) -> SignedHead {
+    let request = Kunlog_Metadata_V1_HeadRequest.with {
+      ($0.clusterID, $0.count, $0.isSigned) = (.init(configuration.clusterID?.rawValue ?? []), count ?? 0, true)
+    }
+    let wire = try await askEach(AuditMethods.head, request, 60_000)
+    return try opened { () throws(WireError) in try SignedHead(wire: wire) }
+  }
+
   /// A proof that a record belongs to the head of the log with this many records (nil: all committed ones). Already
   /// checked.
   package func proof(
-    of index: UInt64, count: UInt64? = nil, timeoutMilliseconds: Int = 5_000
+    of index: UInt64, count: UInt64? = nil, isPermanent: Bool = false, timeoutMilliseconds: Int = 60_000
   ) async throws(MetadataError) -> RecordProof {
     let request = Kunlog_Metadata_V1_ProveRecordRequest.with {
       $0.clusterID = .init(configuration.clusterID?.rawValue ?? [])
-      $0.index = index
-      $0.count = count ?? 0
+      ($0.index, $0.count, $0.isPermanent) = (index, count ?? 0, isPermanent)
     }
     let wire = try await askEach(AuditMethods.proveRecord, request, timeoutMilliseconds)
     let proof = try opened { () throws(WireError) in try RecordProof(wire: wire) }
@@ -76,12 +86,11 @@ extension MetadataClient {
   /// A proof that the log with `first` records is a prefix of the one with `second` (nil: all committed ones). Already
   /// checked.
   package func consistency(
-    from first: UInt64, to second: UInt64? = nil, timeoutMilliseconds: Int = 5_000
+    from first: UInt64, to second: UInt64? = nil, isPermanent: Bool = false, timeoutMilliseconds: Int = 60_000
   ) async throws(MetadataError) -> ConsistencyProof {
     let request = Kunlog_Metadata_V1_ProveConsistencyRequest.with {
       $0.clusterID = .init(configuration.clusterID?.rawValue ?? [])
-      $0.firstCount = first
-      $0.secondCount = second ?? 0
+      ($0.firstCount, $0.secondCount, $0.isPermanent) = (first, second ?? 0, isPermanent)
     }
     let wire = try await askEach(AuditMethods.proveConsistency, request, timeoutMilliseconds)
     let proof = try opened { () throws(WireError) in try ConsistencyProof(wire: wire) }

@@ -30,6 +30,8 @@ package struct HistoryVerifier: Sendable {
   private var isGap = true
   /// Indexes of the tree's records, from its first on; empty if not all are known.
   package private(set) var treeIndexes: [UInt64] = []
+  /// The permanent records checked, also those before a gap.
+  package var permanent: [(index: UInt64, hash: RecordHash)] = []
   /// The first 1000 records in which an older version has left a password.
   package private(set) var recordsWithPasswords: [UInt64] = []
 
@@ -48,6 +50,7 @@ package struct HistoryVerifier: Sendable {
     let known = last
     last = (index, record.hash)
     count += 1
+    if !record.isRoutine { permanent.append((index, record.hash)) }
     if record.holdsPassword, recordsWithPasswords.count < 1000 { recordsWithPasswords.append(index) }
     if let known, !isGap, known.index != record.previousIndex || known.hash != record.previousHash {
       image = nil
@@ -87,6 +90,17 @@ package struct HistoryVerifier: Sendable {
 
 /// The differences between two images, as text.
 package enum ImageDifference {
+  /// Ignores what routine records change.
+  package static func textOfDefinitions(_ one: Image, _ other: Image) -> String? {
+    var one = one
+    (one.tree, one.permanent, one.requests, one.transactions) = (other.tree, other.permanent, other.requests, other.transactions)
+    (one.migrations, one.streams, one.nextObjectID, one.nextTabletID) = (other.migrations, other.streams, other.nextObjectID, other.nextTabletID)
+    for (id, sequence) in one.sequences where other.sequences[id]?.name == sequence.name {
+      (one.sequences[id], one.versions[id]) = (other.sequences[id], other.versions[id])
+    }
+    return text(one, other)
+  }
+
   /// nil if they are equal.
   package static func text(_ one: Image, _ other: Image) -> String? {
     guard one != other else { return nil }
@@ -94,7 +108,7 @@ package enum ImageDifference {
     func compare(_ name: String, _ isEqual: Bool) { if !isEqual { parts.append(name) } }
     compare("index \(one.index) and \(other.index)", one.index == other.index)
     compare("hash", one.hash == other.hash)
-    compare("tree of records", one.tree == other.tree)
+    compare("tree of records", one.tree == other.tree && one.permanent == other.permanent)
     compare("cluster", one.clusterID == other.clusterID && one.clusterName == other.clusterName)
     compare("feature level", one.featureLevel == other.featureLevel)
     compare("settings", one.settings == other.settings)

@@ -1,5 +1,6 @@
 import Metadata
 import MetadataWire
+import ProtocolMetadata
 
 extension MetadataBackup {
   /// A record of a backup, with the logged bytes.
@@ -22,6 +23,10 @@ extension MetadataBackup {
     package var checksum: [UInt8]
     /// The history is complete, and its result is the image: only the chain's last hash must be trusted.
     package var isProven: Bool
+    /// The permanent records from before the history.
+    package var chronicle: [Kunlog_Metadata_V1_ChroniclePart] = []
+    /// Whether a leaf of the image's permanent tree is neither there nor in the history.
+    package var lacksPermanentRecords = false
 
     /// By default, for a state that comes from no file.
     package init(header: Header, image: Image, records: UInt64 = 0, checksum: [UInt8] = [], isProven: Bool = false) {
@@ -45,6 +50,8 @@ extension MetadataBackup {
     private var fold: Image?
     private var last: (index: UInt64, hash: RecordHash)?
     private var records: UInt64 = 0
+    private var chronicle: [Kunlog_Metadata_V1_ChroniclePart] = []
+    private var leaves: PermanentLeaves?
     private var contents: Contents?
 
     package init() {}
@@ -117,6 +124,15 @@ extension MetadataBackup {
       case .image:
         guard header != nil, snapshot != nil else { throw damaged("a piece of the image is out of place") }
         do throws(ImageSnapshot.Damaged) { try snapshot?.add(content) } catch { throw damaged("the image is \(error)") }
+      case .permanent:
+        try endImage()
+        guard let part = try? Kunlog_Metadata_V1_ChroniclePart(serializedBytes: content) else {
+          throw damaged("its permanent records cannot be read")
+        }
+        chronicle.append(part)
+        for record in part.records {
+          leaves?.add(index: record.index, hash: RecordHash.of(index: record.index, term: record.term, body: [UInt8](record.body)))
+        }
       case .records:
         try endImage()
         try takeRecords(content, body)
@@ -134,7 +150,7 @@ extension MetadataBackup {
       guard found.index == header.index, found.hash == header.hash, found.clusterID == header.clusterID else {
         throw damaged("the image does not match the header")
       }
-      image = found
+      (image, leaves) = (found, PermanentLeaves(beginning: found.permanent))
       snapshot = nil
     }
 
@@ -163,6 +179,7 @@ extension MetadataBackup {
         last = (index, record.hash)
         records += 1
         fold?.apply(record)
+        if !record.isRoutine { leaves?.add(index: index, hash: record.hash) }
         try body(SealedRecord(record: record, body: bytes))
       }
     }
@@ -179,6 +196,8 @@ extension MetadataBackup {
         throw damaged("the image is not what its own history makes of it")
       }
       contents = Contents(header: header, image: image, records: records, checksum: digest, isProven: fold != nil)
+      contents?.chronicle = chronicle
+      contents?.lacksPermanentRecords = leaves?.difference(from: image.permanent) != nil
     }
   }
 }

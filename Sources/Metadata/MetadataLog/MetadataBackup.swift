@@ -1,10 +1,12 @@
 import BinaryCoding
 import Metadata
 import MetadataWire
+import ProtocolMetadata
 
 /// The format of metadata backups: a line that names the format, then frames:
 ///
-///     1 byte    kind: H (header, text), I (a piece of the image, as in a snapshot), R (records), E (the end)
+///     1 byte    kind: H (header, text), I (a piece of the image, as in a snapshot), P (a `ChroniclePart` with permanent
+///               records from before the others; since feature level 30), R (records), E (the end)
 ///     4 bytes   length of the content, little-endian
 ///     content   of R: records, each index, term (8 bytes), length (4 bytes), body as logged
 ///     32 bytes  SHA-256 of the previous frame's digest (zeros for the first), the five bytes, and the content
@@ -18,6 +20,7 @@ package enum MetadataBackup {
   enum FrameKind: UInt8 {
     case header = 0x48
     case image = 0x49
+    case permanent = 0x50
     case records = 0x52
     case end = 0x45
   }
@@ -80,6 +83,10 @@ package enum MetadataBackup {
 
     /// A piece of a snapshot of the image (`ImageSnapshot.Writer`).
     package mutating func image(_ piece: [UInt8]) -> [UInt8] { frame(.image, piece) }
+
+    package mutating func permanent(_ part: Kunlog_Metadata_V1_ChroniclePart) throws -> [UInt8] {
+      frame(.permanent, try part.serializedBytes())
+    }
 
     /// Adds the next record; returns bytes once there are enough.
     /// - Throws: if its body cannot be encoded exactly as it was logged.

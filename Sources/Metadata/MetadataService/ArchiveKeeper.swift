@@ -1,14 +1,14 @@
-import ProtocolMetadata
-import RPC
 import EventLoop
 import Glibc
 import Logging
+import Metadata
 import MetadataLog
 import Replica
 import SegmentedLog
 
 /// Keeps the archive. What the log drops first goes to its own folder `archive`, so that no append waits for another
-/// disk, and from there to the configured folder, if any. Files beyond the limits are deleted, oldest first.
+/// disk, and from there to the configured folder, if any. Files beyond the limits are deleted, oldest first,
+/// once the `Chronicle` has their permanent records and no backup archive needs them.
 ///
 /// If the folder is full or missing, nothing is lost: files wait locally until it accepts them.
 @LoopActor
@@ -24,7 +24,7 @@ final class ArchiveKeeper {
     var owner: String
     /// The size limit in bytes; nil: none.
     var maximumBytes: Int?
-    /// How long a file is kept after it was archived; nil: forever.
+    /// How long a file is kept after it was archived; nil: see `standardAgeSeconds`.
     var maximumAgeSeconds: Int?
     /// The limit on bytes that wait for the folder; nil: the disk's capacity.
     var maximumBacklogBytes: Int?
@@ -56,14 +56,15 @@ final class ArchiveKeeper {
     var segments: [ArchivedSegment] = []
     var removed: [ArchivedSegment] = []
     var moved = 0
-    /// Entries up to here are beyond the size limit, and wait for the chronicle.
+    /// Entries up to here are beyond a limit, and wait for the chronicle.
     var overflow: UInt64?
     var problem: String?
     var warning: String?
   }
 
   private static let tickMilliseconds = 2_000
-  private nonisolated static let chronicleBytes = 64 << 20
+  /// From feature level 30 on, unless the size is unlimited.
+  private static let standardAgeSeconds = 7 * 86_400
 
   let configuration: Configuration
   private let worker = WorkerThread(name: "metadata-archive", isBackground: true)
@@ -85,7 +86,9 @@ final class ArchiveKeeper {
   /// Why the folder does not accept them, and since when (microseconds since 1970-01-01 UTC).
   private(set) var problem: (text: String, sinceMicroseconds: Int64)?
 
-  init(_ configuration: Configuration) { self.configuration = configuration }
+  private let probe: (any StorageProbe)?
+
+  init(_ configuration: Configuration, probe: (any StorageProbe)?) { (self.configuration, self.probe) = (configuration, probe) }
 
   func begin(_ replica: Replica<MetadataMachine>) {
     self.replica = replica
@@ -101,44 +104,46 @@ final class ArchiveKeeper {
   private func tick() {
     guard !isBusy else { return }
     isBusy = true
+    var configuration = configuration
+    if configuration.maximumBytes != nil, runningReplica?.machine.image.featureLevel ?? 0 >= FeatureLevel.audits {
+      configuration.maximumAgeSeconds = configuration.maximumAgeSeconds ?? Self.standardAgeSeconds
+    }
     LoopActor.start { [self, configuration] in
       defer { isBusy = false }
-      while runningReplica != nil,
+      while let replica = runningReplica,
         let outcome = try? await worker.run({ [chronicled, now] in Self.keep(configuration, chronicled, now: now) })
       {
         take(outcome)
-        guard let overflow = outcome.overflow else { return }
-        await chronicle(through: overflow)
+        guard let overflow = outcome.overflow, await probe?.archivedIndex(in: replica.machine.image) ?? .max >= overflow,
+          await chronicle(through: overflow)
+        else { return }
       }
     }
   }
 
-  /// A failure does not keep the archive from making room.
-  private func chronicle(through last: UInt64) async {
-    defer { chronicled = max(chronicled, last) }
+  /// Returns whether the entries may be deleted.
+  private func chronicle(through last: UInt64) async -> Bool {
     do {
       while let replica, case let next = max(chronicled + 1, try replica.historyFirstIndex()), next <= last {
         let entries = try await replica.entries(from: next, limitBytes: 1 << 20, readsArchive: true)
         try await worker.run { [configuration] in try configuration.chronicle.add(entries) }
         chronicled = entries.last?.index ?? last
       }
+    } catch let error as FileError {
+      logger.error("the archive keeps records up to \(last), because the chronicle cannot be written: \(error)")
+      return false
     } catch {
-      if runningReplica != nil {
-        logger.error("records up to \(last) leave the archive without going into the chronicle: \(error)")
-      }
+      guard let replica = runningReplica else { return false }
+      logger.error("records up to \(last) cannot be read; the permanent ones are fetched from another meta node: \(error)")
+      replica.machine.mayLackHistory = true
     }
+    chronicled = max(chronicled, last)
+    return true
   }
 
-  func readChronicle(_ take: @LoopActor (Chronicle.Part) async throws -> Void) async throws {
-    for file in try await worker.run({ [configuration] in configuration.chronicle.files }) {
-      guard let part = try? await worker.run({ try Chronicle.Part(serializedBytes: FileSystem.read(file)) }) else {
-        if FileSystem.exists(file) {
-          throw RPCError(.dataLoss, "\(file) is damaged: delete it, or ask another meta node")
-        }
-        continue
-      }
-      try await take(part)
-    }
+  /// Runs the body while no record is added to the chronicle.
+  func withChronicle<Value: Sendable>(_ body: @escaping @Sendable (Chronicle) throws -> Value) async throws -> Value {
+    try await worker.run { [configuration] in try body(configuration.chronicle) }
   }
 
   private func take(_ outcome: Outcome) {
@@ -161,7 +166,9 @@ final class ArchiveKeeper {
     guard let replica = runningReplica else { return }
     replica.archiveChanged(found: outcome.segments, removed: outcome.removed)
     // Files in an unreadable folder still exist.
-    if problem == nil, let first = try? replica.historyFirstIndex() { replica.machine.images?.prune(before: first) }
+    guard problem == nil, let first = try? replica.historyFirstIndex() else { return }
+    replica.machine.images?.prune(before: first)
+    replica.machine.tree?.prune(before: first)
   }
 
   // MARK: - On the thread
@@ -191,15 +198,13 @@ final class ArchiveKeeper {
       if bytes > most {
         outcome.warning =
           "\(bytes) bytes wait for the archive's folder, more than the limit of \(most): "
-          + "the oldest are deleted, and are lost for audits"
-        remove(&local, over: most, &outcome)
+          + "the oldest are deleted, and their routine records are lost"
+        remove(&local, over: most, through: chronicled, &outcome)
       }
     }
     var all = (local + distant).sorted { ($0.index, $0.name) < ($1.index, $1.name) }
     let limit = configuration.maximumAgeSeconds.map { now - $0 } ?? .min
-    while let oldest = all.first, oldest.time < limit { remove(&all, &outcome) }
-    if let most = configuration.maximumBytes { remove(&all, over: most, through: chronicled, &outcome) }
-    if !outcome.removed.isEmpty { configuration.chronicle.prune(toBytes: chronicleBytes, before: limit) }
+    remove(&all, over: configuration.maximumBytes ?? .max, before: limit, through: chronicled, &outcome)
     let gone = Set(outcome.removed)
     outcome.all = contents(all)
     outcome.backlog = contents(configuration.folder == nil ? [] : local.filter { FileSystem.exists($0.path) })
@@ -207,21 +212,17 @@ final class ArchiveKeeper {
     return outcome
   }
 
+  /// Deletes the oldest files beyond a size or before a time, up to an entry.
   private nonisolated static func remove(
-    _ files: inout [File], over most: Int, through last: UInt64 = .max, _ outcome: inout Outcome
+    _ files: inout [File], over most: Int, before time: Int = .min, through last: UInt64, _ outcome: inout Outcome
   ) {
     var bytes = files.reduce(0) { $0 + $1.bytes }
-    while bytes > most, let oldest = files.first {
+    while let oldest = files.first, bytes > most || oldest.time < time {
       guard oldest.index <= last else { return outcome.overflow = oldest.index }
-      bytes -= oldest.bytes
-      remove(&files, &outcome)
+      bytes -= files.removeFirst().bytes
+      try? FileSystem.remove(oldest.path)
+      if let segment = oldest.segment { outcome.removed.append(segment) }
     }
-  }
-
-  private nonisolated static func remove(_ files: inout [File], _ outcome: inout Outcome) {
-    let file = files.removeFirst()
-    try? FileSystem.remove(file.path)
-    if let segment = file.segment { outcome.removed.append(segment) }
   }
 
   private nonisolated static func contents(_ files: [File]) -> Contents {

@@ -135,7 +135,7 @@ extension AuditService {
           $0.bytes = UInt64(log.bytes)
           $0.files = UInt32(log.files)
         }
-        if let archive {
+        if let archive, archive.configuration.maximumBytes != 0 {
           $0.archive = Self.range(archive.contents)
           $0.archivePath = archive.configuration.folder ?? archive.configuration.local
           $0.backlog = Self.range(archive.backlog)

@@ -9,7 +9,7 @@ import SegmentedLog
 import Synchronization
 
 /// Reads all the history that a meta node keeps and checks it: checksums and every other byte of log and archive, the
-/// chain of records, that snapshots and images are the results of the records before them, and the record tree. Changes
+/// chain of records, that snapshots and images are the results of the records before them, the record tree, and the chronicle. Changes
 /// nothing. Blocks: for a worker's thread, or a command.
 package final class HistoryAudit: Sendable {
   /// The progress of the audit.
@@ -268,11 +268,40 @@ package final class HistoryAudit: Sendable {
     work.result.imageDigest = Self.digest(image)
     guard image.tree.count > 0, let disk = try? FileDisk(existing: dataDirectory + "/metadata") else { return }
     do {
-      for finding in try TreeFile(TreeKeeper.fileName, on: disk).inspect(image.tree, indexes: work.verifier.treeIndexes)
-      {
-        find(finding, &work)
+      let files = TreeFiles(on: disk)
+      for file in try files.all() {
+        for finding in try file.inspect(image.tree, indexes: work.verifier.treeIndexes) { find(finding, &work) }
       }
+      try files.load()
+      checkChronicle(files, image, &work)
     } catch { find(LogFinding(path: disk.path, offset: 0, what: "\(error)"), &work) }
+  }
+
+  /// Checks that the chronicle and the log have exactly the image's permanent records.
+  private func checkChronicle(_ files: TreeFiles, _ image: Image, _ work: inout Work) {
+    let chronicle = Chronicle(in: dataDirectory + "/metadata")
+    var (hashes, last) = (Dictionary(work.verifier.permanent) { first, _ in first }, UInt64(0))
+    do throws(Chronicle.Damaged) {
+      while let (part, end) = try chronicle.part(after: last) {
+        for (stored, record) in zip(part.records, part.leaves) where record.index <= image.index {
+          var isGenuine = stored.hash.elementsEqual(record.hash.bytes) && hashes[record.index] ?? record.hash == record.hash
+          if image.permanent.firstIndex == 0 || record.index < image.permanent.firstIndex,
+            part.verdict(on: record, in: image.permanent) == nil, case .forged = files.verdict(on: record, in: image)
+          {
+            isGenuine = false
+          }
+          hashes[record.index] = record.hash
+          guard !isGenuine else { continue }
+          find(LogFinding(path: chronicle.path(end), offset: 0, index: record.index, what: "it is not the committed record"), &work)
+        }
+        last = end
+      }
+    } catch { return find(LogFinding(path: error.path, offset: 0, what: "it is damaged"), &work) }
+    var leaves = PermanentLeaves(beginning: image.permanent)
+    for (index, hash) in hashes.sorted(by: { $0.key < $1.key }) where index <= image.index { leaves.add(index: index, hash: hash) }
+    // Another finding explains the difference better.
+    guard work.result.findings == 0, let difference = leaves.difference(from: image.permanent) else { return }
+    find(LogFinding(path: chronicle.folder, offset: 0, what: difference), &work)
   }
 
   /// SHA-256 of an image's parts, as stated in its last part.

@@ -19,19 +19,6 @@ final class HistoryKeeper {
     var index = HistoryIndex(Image())
   }
 
-  /// A record as it is stored.
-  private struct Stored: Sendable {
-    var index: UInt64
-    var term: UInt64
-    var body: [UInt8]
-
-    var record: Record { get throws { try MetadataState.decode(index: index, term: term, body: body) } }
-    /// The index needs no hash.
-    var unhashedRecord: Record {
-      get throws { Record(try RecordBody(decoding: body), index: index, term: term, hash: .zero) }
-    }
-  }
-
   private static let batchBytes = 1 << 20
   /// A search reads so many indexes at a time.
   private static let batchIndexes: UInt64 = 512
@@ -101,7 +88,7 @@ final class HistoryKeeper {
     let image = first > 1 ? replica.machine.image : Image()
     try await worker.run { fresh.index = HistoryIndex(image) }
     holder = fresh
-    try await readChronicle { try await self.add($0.filter { $0.index < first }) }
+    try await readChronicle(IndexRanges([0...max(1, first) - 1])) { try await self.add($0.entries) }
     next = first
   }
 
@@ -115,30 +102,79 @@ final class HistoryKeeper {
     }
   }
 
-  private func add(_ entries: [Stored]) async throws {
-    try await worker.run { [holder] in for entry in entries { holder.index.add(try entry.unhashedRecord) } }
-  }
-
-  private func read(from index: UInt64, limitBytes: Int) async throws(ReplicaError) -> [Stored] {
-    try await replica.entries(from: index, limitBytes: limitBytes, readsArchive: true).map {
-      Stored(index: $0.index, term: $0.term, body: $0.payload)
+  private func add(_ entries: [CommittedEntry]) async throws {
+    try await worker.run { [holder] in
+      // The index needs no hash.
+      for entry in entries {
+        holder.index.add(Record(try RecordBody(decoding: entry.payload), index: entry.index, term: entry.term, hash: .zero))
+      }
     }
   }
 
-  private func readChronicle(_ take: @LoopActor ([Stored]) async throws -> Void) async throws {
+  /// The chronicle has got records that the index lacks.
+  func forget() async {
+    await gate.enter()
+    next = nil
+    gate.leave()
+  }
+
+  private func read(from index: UInt64, limitBytes: Int) async throws(ReplicaError) -> [CommittedEntry] {
+    try await replica.entries(from: index, limitBytes: limitBytes, readsArchive: true)
+  }
+
+  /// Passes on the chronicle's records with these indexes, and reads only their files.
+  private func readChronicle(_ wanted: IndexRanges, _ take: @LoopActor (Chronicle.Part) async throws -> Void) async throws {
     var last: UInt64 = 0
-    try await replica.machine.archive?.readChronicle { part in
-      let new = part.records.filter { $0.index > last }
-      last = new.last?.index ?? last
-      try await take(new.map { Stored(index: $0.index, term: $0.term, body: [UInt8]($0.body)) })
+    while let range = wanted.ranges.first(where: { $0.upperBound > last }), case let after = max(last + 1, range.lowerBound) - 1,
+      var found = try await replica.machine.archive?.withChronicle({ try $0.part(after: after) }) ?? nil
+    {
+      found.part.records.removeAll { !wanted.contains($0.index) }
+      try await take(found.part)
+      last = found.lastIndex
+    }
+  }
+
+  /// Passes on the stored permanent records in a range, in order. They are not verified.
+  func readPermanent(after first: UInt64, through last: UInt64, _ take: @LoopActor (Chronicle.Part) async throws -> Void)
+    async throws
+  {
+    var query = HistoryQuery()
+    (query.from, query.to, query.skipsRoutine) = (first + 1, last, true)
+    while query.from <= last {
+      try await catchUp()
+      let (image, archived) = (replica.machine.image, try replica.historyFirstIndex())
+      if query.from < archived {
+        try await readChronicle(IndexRanges([query.from...min(last, archived - 1)]), take)
+        query.from = archived
+      }
+      let candidates = try await worker.run { [holder, query] in holder.index.plan(query, present: image).candidates }
+      do {
+        for batch in Self.batches(candidates, from: archived) {
+          let entries = try await read(batch)
+          try await take(try await worker.run { try Chronicle.Part(permanentOf: entries) })
+          query.from = batch.upperBound + 1
+        }
+        return
+      } catch ReplicaError.compacted {
+        // The chronicle has them now.
+      }
+    }
+  }
+
+  private static func batches(_ candidates: IndexRanges, from first: UInt64) -> [ClosedRange<UInt64>] {
+    candidates.intersection(IndexRanges([first...UInt64.max])).ranges.flatMap { range in
+      stride(from: range.lowerBound, through: range.upperBound, by: Int(batchIndexes)).map {
+        $0...min($0 + batchIndexes - 1, range.upperBound)
+      }
     }
   }
 
   // MARK: Searching
 
+  /// - Parameter verify: throws unless the permanent records are genuine, and marks those without a proof.
   func search(
     _ query: HistoryQuery, firstImageIndex: UInt64, _ disclosure: Disclosure,
-    send: @LoopActor (Response) async throws -> Void
+    verify: @LoopActor (Chronicle.Part) async throws -> Chronicle.Part, send: @LoopActor (Response) async throws -> Void
   ) async throws {
     try await catchUp()
     let (holder, image, first) = (holder, replica.machine.image, try replica.historyFirstIndex())
@@ -149,41 +185,40 @@ final class HistoryKeeper {
         $0.head.firstImageIndex = firstImageIndex
       })
     var left = query.limit
-    func answer(_ ascending: [Stored]) async throws {
+    func answer(_ ascending: [CommittedEntry], proofs: [Chronicle.Part.OlderProof] = [], isChronicle: Bool = false) async throws {
       guard left > 0, !ascending.isEmpty else { return }
-      let found = try await worker.run { [left] in
-        var found: [Response.Found] = []
+      var (found, permanent) = try await worker.run { [left] in
+        var (found, permanent) = ([Response.Found](), Chronicle.Part())
         for entry in query.isNewestFirst ? ascending.reversed() : ascending where found.count < left {
-          let record = try entry.record
+          let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
           guard let result = holder.index.find(query, head, in: record) else { continue }
-          let sealed = Kunlog_Metadata_V1_SealedRecord(
-            index: entry.index, term: entry.term, hash: record.hash, body: entry.body)
+          let sealed = Kunlog_Metadata_V1_SealedRecord(index: entry.index, term: entry.term, hash: record.hash, body: entry.payload)
+          if isChronicle || !record.isRoutine { permanent.records.append(sealed) }
           found.append(result.wire(result.holdsPassword ? try sealed.disclosed(disclosure) : sealed))
         }
-        return found
+        return (found, permanent)
       }
+      permanent.proofs = proofs
+      let unproved = Set(try await verify(permanent).records.filter(\.isUnproved).map(\.index))
+      for place in found.indices { found[place].record.isUnproved = unproved.contains(found[place].record.index) }
       left -= found.count
       // Also without records: the caller may have gone.
       for part in Self.parts(found) { try await send(.with { $0.records = part }) }
     }
     func answerFromChronicle() async throws {
-      guard left > 0, candidates.ranges.first?.lowerBound ?? .max < first else { return }
-      var old: [Stored] = []
-      try await readChronicle { old += $0.filter { $0.index < first && candidates.contains($0.index) } }
-      try await answer(old)
+      guard left > 0, first > 1 else { return }
+      var old: [Chronicle.Part] = []
+      try await readChronicle(candidates.intersection(IndexRanges([0...first - 1]))) { old.append($0) }
+      for part in query.isNewestFirst ? old.reversed() : old { try await answer(part.entries, proofs: part.proofs, isChronicle: true) }
     }
     if !query.isNewestFirst { try await answerFromChronicle() }
-    let batches = candidates.intersection(IndexRanges([first...UInt64.max])).ranges.flatMap { range in
-      stride(from: range.lowerBound, through: range.upperBound, by: Int(Self.batchIndexes)).map {
-        $0...min($0 + Self.batchIndexes - 1, range.upperBound)
-      }
-    }
+    let batches = Self.batches(candidates, from: first)
     for batch in query.isNewestFirst ? batches.reversed() : batches where left > 0 { try await answer(read(batch)) }
     if query.isNewestFirst { try await answerFromChronicle() }
   }
 
-  private func read(_ range: ClosedRange<UInt64>) async throws -> [Stored] {
-    var (all, from) = ([Stored](), range.lowerBound)
+  private func read(_ range: ClosedRange<UInt64>) async throws -> [CommittedEntry] {
+    var (all, from) = ([CommittedEntry](), range.lowerBound)
     while from <= range.upperBound {
       let entries = try await read(from: from, limitBytes: Int(range.upperBound - from + 1) * 256)
       guard let end = entries.last?.index else { break }

@@ -49,7 +49,7 @@ package struct MetaNodeConfiguration: Sendable {
   package var archiveBytes: Int? = 1024 * 1024 * 1024
   /// A folder to which the archive moves, for example on another disk; nil: it stays in the log's directory.
   package var archiveFolder: String?
-  /// How long a file is kept after it was archived; nil: until the size limit is reached.
+  /// How long a file is kept after it was archived; nil: a week, or for ever if `archiveBytes` is nil.
   package var archiveSeconds: Int?
   /// The limit on bytes that wait for the archive's folder while it is unavailable; nil: the disk's capacity.
   package var archiveBacklogBytes: Int?
@@ -125,7 +125,7 @@ package final class MetaNode {
     replicaConfiguration.snapshotLogBytes = configuration.snapshotLogBytes
     replicaConfiguration.keptEntries = configuration.keptEntries
     // `ArchiveKeeper` applies the limits, since it knows all files.
-    replicaConfiguration.archive = configuration.archiveBytes == 0 ? .none : .all
+    replicaConfiguration.archive = .all
     replicaConfiguration.archiveFolder = configuration.archiveFolder
     replicaConfiguration.recyclesSegments = false
     replicaConfiguration.heldBytes = configuration.heldBytes
@@ -162,26 +162,26 @@ package final class MetaNode {
       replica.onChange = { [weak self] status in if status.isReady { self?.leads() } }
       replica.onFailure = { [weak self] error in self?.onFailure?(error.description) }
       let directory = replica.configuration.dataDirectory
-      machine.tree = try TreeKeeper(directory: directory)
+      machine.tree = try TreeKeeper(directory: directory, fileRecords: configuration.imageDistance)
+      let local = directory + "/log/archive"
+      try FileSystem.createDirectory(local)
       if configuration.archiveBytes != 0 {
-        let local = directory + "/log/archive"
-        try FileSystem.createDirectory(local)
         let images = ImageArchive(
           directories: [local] + [configuration.archiveFolder].compactMap { $0 }, distance: configuration.imageDistance)
         machine.images = images
         try await images.open()
-        machine.archive = ArchiveKeeper(
-          .init(
-            chronicle: Chronicle(folder: directory + "/chronicle"), local: local, folder: configuration.archiveFolder,
-            owner: "node \(configuration.nodeID) of cluster \(ByteaText.hexadecimal(configuration.clusterID.rawValue))",
-            maximumBytes: configuration.archiveBytes,
-            maximumAgeSeconds: configuration.archiveSeconds,
-            maximumBacklogBytes: configuration.archiveBacklogBytes))
       }
+      machine.archive = ArchiveKeeper(
+        .init(
+          chronicle: Chronicle(in: directory), local: local, folder: configuration.archiveFolder,
+          owner: "node \(configuration.nodeID) of cluster \(ByteaText.hexadecimal(configuration.clusterID.rawValue))",
+          maximumBytes: configuration.archiveBytes, maximumAgeSeconds: configuration.archiveSeconds,
+          maximumBacklogBytes: configuration.archiveBacklogBytes), probe: probe)
       try await replica.start()
       machine.tree?.begin(replica)
       machine.archive?.begin(replica)
       audit.history.start()
+      audit.permanent.start(tls: configuration.tls)
       try server.start()
       removalWatch = RemovalWatch(service, tls: configuration.tls) { [weak self] in self?.removed() }
       machine.labels.start { [service, configuration] in await service.recordAtLeader($0, tls: configuration.tls) }

@@ -62,6 +62,9 @@ package struct MetaRestore {
           clusterID: clusterID, name: clusterName ?? header.clusterName, originID: header.clusterID,
           originIndex: header.index, originHash: header.hash)))
     if clusterID != header.clusterID { events.append(.settingChanged(name: BackgroundWork.pausedName, value: "on")) }
+    if contents.image.permanent.firstIndex > 0, header.historyAfter == nil || contents.lacksPermanentRecords {
+      events.append(.settingChanged(name: PermanentTree.restartSetting, value: "restored without the records up to \(header.index)"))
+    }
     do throws(WireError) {
       body = try RecordBody(
         after: header.index, header.hash, timeMicroseconds: Loop.wallClockMicroseconds(), principal: principal,
@@ -102,5 +105,6 @@ package struct MetaRestore {
         }
         return entries.isEmpty ? nil : NewReplicaDirectory.withoutGaps(entries, next: &next)
       }, following: { following.popLast() })
+    try Chronicle(in: configuration.dataDirectory).replace(with: contents.chronicle)
   }
 }

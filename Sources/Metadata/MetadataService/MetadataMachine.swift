@@ -17,8 +17,10 @@ final class MetadataMachine: StateMachine {
   var tree: TreeKeeper?
   /// Called after each applied batch; nil: no images are kept along the archive.
   var images: ImageArchive?
-  /// Keeps what the log drops; nil: it is deleted.
+  /// Keeps what the log drops.
   var archive: ArchiveKeeper?
+  /// Set when permanent records may not have reached this node's files; see `PermanentHistory`.
+  var mayLackHistory = true
   private let worker = WorkerThread(name: "metadata-snapshot", isBackground: true)
   private let decoder = WorkerThread(name: "metadata-decode")
   /// The batch size from which two threads decode faster than one.
@@ -62,7 +64,7 @@ final class MetadataMachine: StateMachine {
       try state.apply(index: entry.index, term: entry.term, body: entry.payload)
       noteLeaf()
     }
-    tree?.reach(state.image.tree)
+    tree?.reach(state.image)
   }
 
   private func noteLeaf() {
@@ -91,7 +93,8 @@ final class MetadataMachine: StateMachine {
 
   func restoreSnapshot(from path: String, index: UInt64) async throws {
     try state.restore(try await worker.run { try ImageFile.read(path) })
-    tree?.reset(to: state.image.tree)
+    tree?.reset(to: state.image)
+    mayLackHistory = true
     changed()
   }
 

@@ -2,8 +2,8 @@ import LogStore
 import Metadata
 import SegmentedLog
 
-/// The nodes of the record tree in a file, so that proofs need not recompute them. It can be rebuilt from the records,
-/// so it is never synchronized; proofs read from it are checked against the image's tree.
+/// The nodes of a range of the record tree in a file, so that proofs need not recompute them. It is synchronized only when it is
+/// complete; proofs read from it are checked against the image's tree.
 ///
 /// A header of 4096 bytes contains the tree after which the file starts (empty, or a snapshot's). Then, for each
 /// record, its leaf and the inner nodes completed by it, 44 bytes each: the record's index, the hash of the record or
@@ -39,12 +39,14 @@ final class TreeFile: @unchecked Sendable {
 
   let path: String
   private let disk: FileDisk
-  private let name: String
+  let name: String
   private var file: (any LogFile)?
   /// The tree after which the file starts.
   private(set) var base = RecordTree()
   /// The tree including everything in the file.
-  private(set) var tree = RecordTree()
+  private(set) var tree = RecordTree() { didSet { endCount = tree.count } }
+  /// Its number of records, which is also known if the file is only read.
+  private(set) var endCount: UInt64 = 0
 
   init(_ name: String, on disk: FileDisk) {
     self.name = name
@@ -52,14 +54,33 @@ final class TreeFile: @unchecked Sendable {
     path = disk.path + "/" + name
   }
 
-  /// Continues after a tree: keeps the file if it matches, otherwise starts a new one.
-  func reset(to wanted: RecordTree) throws(LogStoreError) {
-    if let found = try open(), found.count <= wanted.count {
-      base = found
-      tree = wanted
-      if holds(wanted) { return }
-    }
-    try begin(after: wanted)
+  /// Reads the header and the length; false if the header is incomplete.
+  func load() throws(LogStoreError) -> Bool {
+    guard let found = try open(), let file else { return false }
+    base = found
+    let stored = Self.entries(found.count) + UInt64((try file.sizeBytes - Self.headBytes) / Self.entryBytes)
+    endCount = stored / 2 + 64
+    while Self.entries(endCount) > stored { endCount -= 1 }
+    return true
+  }
+
+  /// Continues after a tree; false if the file does not match it.
+  func resume(after wanted: RecordTree) -> Bool {
+    guard base.count <= wanted.count, holds(wanted) else { return false }
+    tree = wanted
+    return true
+  }
+
+  /// Frees the descriptor. A later read or write opens the file again.
+  func close(synchronizes: Bool = false) throws(LogStoreError) {
+    if synchronizes { try opened().synchronize() }
+    file = nil
+  }
+
+  private func opened() throws(LogStoreError) -> any LogFile {
+    let opened = if let file { file } else { try disk.open(name) }
+    file = opened
+    return opened
   }
 
   /// Starts a new file after a tree.
@@ -84,34 +105,33 @@ final class TreeFile: @unchecked Sendable {
 
   /// Adds records, each followed by the inner nodes that it completes. Does nothing unless they follow the file's last one.
   func append(entries: [Leaf], reaching grown: RecordTree) throws(LogStoreError) {
-    if file == nil { try begin(after: tree) }
-    guard Self.entries(tree.count) + UInt64(entries.count) == Self.entries(grown.count), let file else { return }
+    guard Self.entries(tree.count) + UInt64(entries.count) == Self.entries(grown.count) else { return }
     var bytes = [UInt8](repeating: 0, count: entries.count * Self.entryBytes)
     bytes.withUnsafeMutableBytes { bytes in
       for (place, entry) in entries.enumerated() {
         Self.write(entry, to: .init(rebasing: bytes[(place * Self.entryBytes)...]))
       }
     }
-    try file.write(bytes, at: offset(ofEntry: Self.entries(tree.count)))
+    try opened().write(bytes, at: offset(ofEntry: Self.entries(tree.count)))
     tree = grown
   }
 
   /// The record at a position.
   func leaf(_ place: UInt64) throws(Failure) -> Leaf {
-    guard place >= base.count, place < tree.count else { throw .missing }
+    guard place >= base.count, place < endCount else { throw .missing }
     return try entry(level: 0, place)
   }
 
   /// The position of a record; nil if there is none with this index.
   func place(ofRecord index: UInt64) throws(Failure) -> UInt64? {
-    var (low, high) = (base.count, tree.count)
+    var (low, high) = (base.count, endCount)
     guard low < high else { throw .missing }
     if base.count > 0, try leaf(low).index > index { throw .missing }
     while low < high {
       let middle = low + (high - low) / 2
       if try leaf(middle).index < index { low = middle + 1 } else { high = middle }
     }
-    guard low < tree.count, try leaf(low).index == index else { return nil }
+    guard low < endCount, try leaf(low).index == index else { return nil }
     return low
   }
 
@@ -125,11 +145,6 @@ final class TreeFile: @unchecked Sendable {
     }
     let hash = try entry(level: level, place).hash
     return level == 0 ? RecordHash.leaf(hash) : hash
-  }
-
-  /// The root of the tree with this many records.
-  func root(count: UInt64) throws(Failure) -> RecordHash {
-    try TreeProof.root(0, count) { (level, place) throws(Failure) in try node(level: level, place) }
   }
 
   // MARK: - The file
@@ -146,7 +161,7 @@ final class TreeFile: @unchecked Sendable {
     let offset = offset(ofEntry: Self.entries(last) + UInt64(level))
     var bytes = [UInt8](repeating: 0, count: Self.entryBytes)
     do throws(LogStoreError) {
-      guard let file, try file.read(&bytes, at: offset) == bytes.count else {
+      guard try opened().read(&bytes, at: offset) == bytes.count else {
         throw LogStoreError.corrupt(path: path, offset: offset, what: "it ends early")
       }
     } catch {

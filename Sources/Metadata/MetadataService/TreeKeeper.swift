@@ -7,7 +7,7 @@ import RPC
 import Replica
 import SegmentedLog
 
-/// Keeps the record tree's nodes in a file as records are applied, and creates proofs from them. A separate thread
+/// Keeps the record tree's nodes in files as records are applied, and creates proofs from them. A separate thread
 /// accesses the file; the loop only collects the hashes that the image has computed.
 @LoopActor
 final class TreeKeeper {
@@ -19,29 +19,31 @@ final class TreeKeeper {
   private let directory: String
   private let worker = WorkerThread(name: "metadata-tree", isBackground: true)
   private let logger = Logger(label: "metadata-history")
-  private let file: TreeFile
+  private let file: TreeFiles
+  private let fileRecords: UInt64
+  /// Whether no older version can use the directory, so that there may be several files.
+  private var isDivided = false
   /// The leaves and inner nodes that the file lacks, and the tree with them.
   private var entries: [TreeFile.Leaf] = []
   private var reached = RecordTree()
   private var timer: LoopTimer?
   private var rebuildTimer: LoopTimer?
   private var isRebuilding = false
+  private var prunedIndex: UInt64 = 0
   /// Records before this position are not in the file.
   private var baseCount: UInt64 = 0
   private weak var replica: Replica<MetadataMachine>?
 
   /// - Parameter directory: the replica's; it must exist when the first record arrives.
-  nonisolated init(directory: String) throws(LogStoreError) {
-    self.directory = directory
-    file = TreeFile(Self.fileName, on: try FileDisk(path: directory))
+  nonisolated init(directory: String, fileRecords: UInt64) throws(LogStoreError) {
+    (self.directory, self.fileRecords) = (directory, fileRecords)
+    file = TreeFiles(on: try FileDisk(path: directory))
   }
-
-  nonisolated static let fileName = "record-tree"
 
   /// Sets the replica from which the tree can be rebuilt.
   func begin(_ replica: Replica<MetadataMachine>) {
     self.replica = replica
-    if reached.count == 0 { reset(to: RecordTree()) }
+    if reached.count == 0 { reset(to: Image()) }
     wantRebuild()
   }
 
@@ -61,9 +63,9 @@ final class TreeKeeper {
     for node in nodes { entries.append(TreeFile.Leaf(index: index, hash: node)) }
   }
 
-  /// The added records have led to this tree.
-  func reach(_ tree: RecordTree) {
-    reached = tree
+  /// The added records have led to this image.
+  func reach(_ image: Image) {
+    (reached, isDivided) = (image.tree, image.featureLevel >= FeatureLevel.audits)
     if entries.count >= Self.flushEntries {
       flush()
     } else if timer == nil {
@@ -71,15 +73,24 @@ final class TreeKeeper {
     }
   }
 
-  /// The state was replaced by one with this tree.
-  func reset(to tree: RecordTree) {
-    (entries, reached) = ([], tree)
-    let file = file
+  /// Deletes the nodes that only earlier records need.
+  func prune(before index: UInt64) {
+    guard isDivided, index > prunedIndex else { return }
+    prunedIndex = index
+    worker.post { [file, logger] in
+      do { try file.prune(before: index) } catch { logger.error("the record tree could not be pruned: \(error)") }
+    }
+  }
+
+  /// The state was replaced by this image.
+  func reset(to image: Image) {
+    (entries, reached, isDivided) = ([], image.tree, image.featureLevel >= FeatureLevel.audits)
+    let (file, tree, isDivided) = (file, reached, isDivided)
     worker.run(
       { () -> Result<UInt64, LogStoreError> in
         do throws(LogStoreError) {
-          try file.reset(to: tree)
-          return .success(file.base.count)
+          try file.reset(to: tree, isDivided: isDivided)
+          return .success(file.baseCount)
         } catch { return .failure(error) }
       },
       then: { [weak self] result in
@@ -97,13 +108,13 @@ final class TreeKeeper {
     timer?.cancel()
     timer = nil
     guard !entries.isEmpty else { return }
-    let (taken, reached, file) = (entries, reached, file)
+    let (taken, reached, file, fileRecords) = (entries, reached, file, isDivided ? fileRecords : .max)
     entries.removeAll(keepingCapacity: true)
     worker.run(
       { () -> LogStoreError? in
         do throws(LogStoreError) {
           // Records that do not follow come after a failed write: everything is then rebuilt.
-          try file.append(entries: taken, reaching: reached)
+          try file.append(entries: taken, reaching: reached, fileRecords: fileRecords)
           return nil
         } catch { return error }
       },
@@ -158,12 +169,15 @@ final class TreeKeeper {
   }
 
   private func prove<Value: Sendable>(
-    _ image: Image, _ body: @escaping @Sendable (TreeFile) throws(TreeFile.Failure) -> Value
+    _ image: Image, _ body: @escaping @Sendable (TreeFiles) throws(TreeFile.Failure) -> Value
   ) async throws(RPCError) -> Value {
     flush()
     let file = file
     do {
-      return try await worker.run { try body(file) }
+      return try await worker.run {
+        defer { file.closeAllButLast() }
+        return try body(file)
+      }
     } catch let failure as TreeFile.Failure {
       switch failure {
       case .missing where hasWholeHistory:
@@ -172,8 +186,8 @@ final class TreeKeeper {
       case .missing:
         throw RPCError(
           .outOfRange,
-          "this meta node joined the group later and has no proofs for such early records "
-            + "(only from number \(baseCount) on): ask another one")
+          "this meta node has pruned such early records, or joined the group later and has no proofs for them: "
+            + "ask another one")
       case .damaged, .disk:
         logger.error("the record tree cannot be used, it will be rebuilt: \(failure)")
         baseCount = .max
@@ -185,10 +199,10 @@ final class TreeKeeper {
 
   /// The head with this many records, checked to be a prefix of the image's tree.
   private nonisolated static func head(
-    _ file: TreeFile, _ count: UInt64, _ image: Image
+    _ file: TreeFiles, _ count: UInt64, _ image: Image
   ) throws(TreeFile.Failure) -> LogHead {
     if count == image.tree.count, let head = image.head { return head }
-    let root = try file.root(count: count)
+    let root = try TreeProof.root(0, count, file.node)
     let last = try file.leaf(count - 1)
     guard
       TreeProof.isConsistent(
@@ -200,7 +214,7 @@ final class TreeKeeper {
   }
 
   private nonisolated static func path(
-    _ file: TreeFile, _ first: UInt64, _ second: UInt64
+    _ file: TreeFiles, _ first: UInt64, _ second: UInt64
   ) throws(TreeFile.Failure) -> [RecordHash] {
     try TreeProof.consistency(from: first, to: second) { (level, place) throws(TreeFile.Failure) in
       try file.node(level: level, place)
@@ -211,7 +225,13 @@ final class TreeKeeper {
   func firstProvableIndex() async -> UInt64 {
     flush()
     let file = file
-    return (try? await worker.run { file.tree.count > file.base.count ? try file.leaf(file.base.count).index : 0 }) ?? 0
+    return (try? await worker.run { file.firstIndex }) ?? 0
+  }
+
+  /// See `TreeFiles.verdict`.
+  func verdicts(on records: [TreeFile.Leaf], in image: Image) async throws -> [TreeFiles.Verdict] {
+    flush()
+    return try await worker.run { [file] in records.map { file.verdict(on: $0, in: image) } }
   }
 
   // MARK: - Rebuilding
@@ -238,13 +258,13 @@ final class TreeKeeper {
     guard tree.count > 0 else { return }
     guard hasWholeHistory else {
       // Cover only future records.
-      if baseCount == .max { reset(to: tree) }
+      if baseCount == .max { reset(to: replica.machine.image) }
       return
     }
     isRebuilding = true
     defer { isRebuilding = false }
     do {
-      let fresh = TreeFile(Self.fileName + ".new", on: try FileDisk(path: directory))
+      let fresh = TreeFile(TreeFiles.rebuiltName, on: try FileDisk(path: directory))
       try await worker.run { try fresh.begin(after: RecordTree()) }
       var count: UInt64 = 0
       var next = tree.firstIndex
@@ -262,7 +282,6 @@ final class TreeKeeper {
         next = last.index + 1
       }
       let image = replica.machine.image
-      let path = file.path
       guard count == image.tree.count else { return wantRebuild() }
       // The rest runs in one turn: no record can be added in between.
       flush()
@@ -271,8 +290,7 @@ final class TreeKeeper {
         { () -> String? in
           guard fresh.tree.peaks == image.tree.peaks else { return "the records do not match the image's tree" }
           do {
-            try FileSystem.rename(fresh.path, path)
-            try file.reset(to: image.tree)
+            try file.takeRebuilt(reaching: image.tree)
             return nil
           } catch { return "\(error)" }
         },

@@ -52,6 +52,7 @@ extension Kunlog_Metadata_V1_SealedRecord {
   /// must check that it continues its chain.
   package func opened() throws(WireError) -> Record {
     var record = try Record(body: [UInt8](body), index: index, term: term)
+    record.isUnproved = isUnproved
     if isMasked, record.holdsPassword || record.events.secrets.contains(""), let logged = RecordHash([UInt8](hash)) {
       record.hash = logged
     }

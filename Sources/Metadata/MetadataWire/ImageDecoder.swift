@@ -99,6 +99,7 @@ package struct ImageDecoder: Sendable {
     }
     if header.hasManager { image.manager = ManagerLeadership(wire: header.manager) }
     if header.hasTree { image.tree = try RecordTree(wire: header.tree) }
+    if header.hasPermanent { image.permanent = try PermanentTree(wire: header.permanent) }
     finished = image
   }
 }

@@ -167,6 +167,7 @@ package struct ImageEncoder: Sendable {
       $0.nextSchemaChangeID = image.schemaChanges.nextID.rawValue > 1 ? image.schemaChanges.nextID.rawValue : 0
       if image.manager != ManagerLeadership() { $0.manager = image.manager.wire }
       if image.tree.count > 0 { $0.tree = image.tree.wire }
+      if image.permanent.firstIndex > 0 { $0.permanent = image.permanent.wire }
     }
   }
 

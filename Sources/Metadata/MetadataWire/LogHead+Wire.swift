@@ -11,6 +11,7 @@ extension LogHead {
       $0.chainHash = .init(chainHash.bytes)
       $0.root = .init(root.bytes)
       $0.firstIndex = firstIndex
+      if permanentCount > 0 { ($0.permanentCount, $0.permanentRoot) = (permanentCount, .init(permanentRoot.bytes)) }
     }
   }
 
@@ -22,5 +23,6 @@ extension LogHead {
     self.init(
       clusterID: ClusterID(rawValue: [UInt8](wire.clusterID)), count: wire.count, recordIndex: wire.recordIndex,
       chainHash: chain, root: root, firstIndex: wire.firstIndex)
+    if let root = RecordHash([UInt8](wire.permanentRoot)) { (permanentCount, permanentRoot) = (wire.permanentCount, root) }
   }
 }

@@ -89,6 +89,7 @@ struct RecordView: Encodable {
         objectId: $0.object?.id,
         objectName: $0.object?.name)
     }
+    if whole.isUnproved { events.append(Line(kind: "Unproved", text: "An older version kept this record without a proof.")) }
   }
 }
 
@@ -175,7 +176,12 @@ struct ProofPage: Encodable {
 
   @LoopActor
   init(_ request: ConsoleRequest, _ client: MetadataClient) async throws {
-    let proof = try await client.proof(of: request.required("record"))
+    let proof: RecordProof
+    let index: UInt64 = try request.required("record")
+    do throws(MetadataError) { proof = try await client.proof(of: index) } catch {
+      guard case .compacted = error, client.image.permanent.firstIndex > 0 else { throw error }
+      proof = try await client.proof(of: index, isPermanent: true)
+    }
     (record, term, hash) = (proof.record.index, proof.record.term, "\(proof.record.hash)")
     body = proof.record.events.allSatisfy { $0.withoutSecrets == $0 } ? Data(proof.body) : nil
     (leaf, path, count, root) = (proof.leaf, proof.path.map(\.description), proof.head.count, "\(proof.head.root)")

@@ -67,6 +67,18 @@ import Testing
     }
   }
 
+  @Test func aRequestIDWithAnotherCommandOfTheSameKindIsRefused() async throws {
+    try await withMetaCluster(1) { cluster in
+      let client = try await cluster.bootstrapped()
+      func role(_ name: String) -> AppendRequest {
+        AppendRequest(principal: "tester", requestID: RequestID(client: "me", sequence: 1), commands: [.createRole(RoleDraft(name: name))])
+      }
+      let first = try await client.append(role("a"))
+      #expect(await rejection(client, role("b"))?.sqlState.rawValue == "08P01")
+      #expect(try await client.append(role("a")) == first)
+    }
+  }
+
   @Test func aLevelThatTheLeaderDoesNotUnderstandIsRefused() async throws {
     try await withMetaCluster(1) { cluster in
       let client = try await cluster.bootstrapped()

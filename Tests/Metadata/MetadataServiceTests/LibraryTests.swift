@@ -29,4 +29,30 @@ struct LibraryTests {
       await log.close()
     }
   }
+
+  @Test("A router gets a snapshot and each change, also from an earlier record and after its meta node has ended")
+  func routes() async throws {
+    try await withMetaCluster { cluster in
+      let client = try await cluster.bootstrapped()
+      let first = try await client.append((0..<70).map { table("t\($0)") }).index
+      let log = try await LogClient.connect(to: cluster.endpoints.map(\.description), as: nil, authority: nil)
+      _ = try await client.append([.setSetting(name: "a", value: "changes no route")])
+      var changes = log.routes(after: first).makeAsyncIterator()
+      var map = try #require(try await changes.next(isolation: #isolation))
+      #expect(map.index == first && map.routes.count == 70 && map.shards[1]?.replicas == [11])
+      for node in 0..<3 {
+        await cluster.stop(node)
+        let index = try await client.append([table("u\(node)")]).index
+        map = try #require(try await changes.next(isolation: #isolation))
+        #expect(map.index == index && map.changedTables.map { map.routes[$0]?.map(\.table) } == [["public.u\(node)"]])
+        try await cluster.start(node)
+      }
+      let last = try #require(try await log.latestImage().table("u2"))
+      #expect(try await log.latestImage().route(of: last, key: "1") == map.routes[last.id]?.first)
+      _ = try await client.append([.dropTables([.init(rawValue: last.id)], isCascade: false)])
+      map = try #require(try await changes.next(isolation: #isolation))
+      #expect(map.changedTables == [last.id] && map.routes.count == 72)
+      await log.close()
+    }
+  }
 }

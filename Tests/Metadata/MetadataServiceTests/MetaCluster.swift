@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import MetadataClient
 import MetadataService
+import RPC
 import Raft
 import TestAddresses
 import Testing
@@ -15,6 +16,7 @@ final class MetaCluster {
   private(set) var nodes: [MetaNode?] = []
   private var configurations: [MetaNodeConfiguration] = []
   private var clients: [MetadataClient] = []
+  private var channels: [Int: RPCChannel] = [:]
   private var groups: [ReplicationGroupClient] = []
 
   /// Starts `count` nodes and waits for their leader.
@@ -68,6 +70,13 @@ final class MetaCluster {
     return nodes.count - 1
   }
 
+  /// A connection to one node.
+  func channel(_ index: Int) -> RPCChannel {
+    let channel = channels[index] ?? RPCChannel(host: endpoints[index].host, port: endpoints[index].port)
+    channels[index] = channel
+    return channel
+  }
+
   /// An operator's client of the first nodes.
   func group() -> ReplicationGroupClient {
     let client = ReplicationGroupClient(endpoints: Array(endpoints.prefix(3)), tls: nil, clusterID: MetaCluster.id)
@@ -82,6 +91,7 @@ final class MetaCluster {
 
   func stop() async {
     for client in clients { client.stop() }
+    for channel in channels.values { channel.close() }
     for group in groups { group.close() }
     for index in nodes.indices { await stop(index) }
     try? FileSystem.remove(directory)

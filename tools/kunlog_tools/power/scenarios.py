@@ -53,7 +53,7 @@ def first_start(trial: Trial) -> None:
     trial.ledger, trial.repairs = Ledger(), 0
     if trial.chance.random() < 0.75:
         trial.cluster.start()
-        trial.await_file(trial.chance.choice(["cluster.json", "meta-1/*/log", "storage-1-1/log/log/*.log", "compute-1/*"]))
+        trial.await_file(trial.chance.choice(["cluster.json", "meta-1/*/log", "storage-1-1/log/log/*.log", "storage-2-3/tablets/*"]))
         trial.pause(0.3)
         trial.cut()
     trial.set_up()

@@ -31,8 +31,8 @@ LOGS = ROOT / ".build/test-output"
 LINT = {"lint": ["tools/lint"], "lint.prove": ["tools/lint", "--prove"]}
 # These need only the program, so they run while the tests are compiled.
 EARLY = {
-    "check-audit", "check-lives", "check-lives-mysql", "check-mysql-shards", "check-sessions", "check-streams", "joins",
-    "partitions", "paths-mysql", "reference"}
+    "check-audit", "check-lives", "check-lives-mysql", "check-log", "check-mysql-shards", "check-sessions", "check-streams",
+    "joins", "partitions", "paths-mysql", "reference"}
 # These are large by nature, so they need the optimized build. The usual run leaves them out.
 LARGE = {"long", "mutants", "counts", "check-power"}
 # These wait for nothing that could time out, so they run beside the other test targets, with the processor time that those leave.
@@ -45,7 +45,7 @@ PATIENT = {"MySQLTablesTests", "SQLTests", "SQLiteEngineTests"}
 # Half of the SQL files run in a process of their own, when the untimed tests have ended.
 PREPARED = r"^SQLTests\.FileTests/prepared"
 # The usual run has time for one check of each group. The share chooses it.
-ALTERNATING = [("check-lives", "check-lives-mysql", "check-audit"), ("check-sessions", "partitions")]
+ALTERNATING = [("check-lives", "check-lives-mysql", "check-audit", "check-log"), ("check-sessions", "partitions")]
 # It also has time for only one of these, in one of its layouts. Splitting tables takes the time of the joins.
 GENERATED = {"joins": list(LAYOUTS), "paths-mysql": list(MYSQL_LAYOUTS)}
 # These need a quiet machine, so they run when all others have ended.
@@ -68,6 +68,7 @@ def scripts(program: str) -> Checks:
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
         "check-audit": ["tools/check-audit", "--kunlog", program],
+        "check-log": ["tools/check-log", "--kunlog", program],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "check-mysql-shards": mysql_shards(program, [part for parts in shares.MYSQL_SHARD_PARTS for part in parts]),
         "joins": ["tools/compat", "--kunlog", program, "--joins", "32", "--paths", "18"],

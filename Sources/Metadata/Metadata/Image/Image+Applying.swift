@@ -10,6 +10,11 @@ extension Image {
   /// Applies a record: events, versions, request table, index, hash and tree change together.
   package mutating func apply(_ record: Record, onTreeNode: (RecordHash) -> Void = { _ in }) {
     applyWithoutTree(record)
+    if featureLevel >= FeatureLevel.audits, !record.isRoutine {
+      var all = exchange(&tree, with: RecordTree())
+      permanent.append(record, before: &all)
+      tree = all
+    }
     if featureLevel >= FeatureLevel.recordTree { tree.append(record, onNode: onTreeNode) }
   }
 

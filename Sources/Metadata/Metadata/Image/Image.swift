@@ -26,7 +26,7 @@ package struct Image: Sendable, Equatable {
   package init() {}
 }
 
-/// The state of open operations.
+/// The state of open operations, and what only permanent records change.
 private struct ImageActivity: Sendable, Equatable {
   var transactions = TransactionTable()
   var manager = ManagerLeadership()
@@ -34,6 +34,7 @@ private struct ImageActivity: Sendable, Equatable {
   var schemaChanges = SchemaChangeTable()
   var streams = StreamTable()
   var epochs = EpochTable()
+  var permanent = PermanentTree()
 }
 
 extension Image {
@@ -44,6 +45,10 @@ extension Image {
   package var epochs: EpochTable {
     get { activity.box.value.epochs }
     _modify { yield &activity.value.epochs }
+  }
+  package var permanent: PermanentTree {
+    get { activity.box.value.permanent }
+    _modify { yield &activity.value.permanent }
   }
   package var streams: StreamTable {
     get { activity.box.value.streams }

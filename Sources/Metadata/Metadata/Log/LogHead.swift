@@ -12,6 +12,9 @@ package struct LogHead: Sendable, Hashable {
   package var root: RecordHash
   /// The first record of the tree. Earlier ones are covered by the chain.
   package var firstIndex: UInt64
+  /// The leaves and the root of the `PermanentTree`; 0 if the head has none.
+  package var permanentCount: UInt64 = 0
+  package var permanentRoot = RecordHash.zero
   package init(
     clusterID: ClusterID, count: UInt64, recordIndex: UInt64, chainHash: RecordHash, root: RecordHash,
     firstIndex: UInt64
@@ -29,8 +32,10 @@ extension Image {
   /// The head of the log that led to this image; nil below `FeatureLevel.recordTree`.
   package var head: LogHead? {
     guard let clusterID, tree.count > 0 else { return nil }
-    return LogHead(
+    var head = LogHead(
       clusterID: clusterID, count: tree.count, recordIndex: index, chainHash: hash, root: tree.root,
       firstIndex: tree.firstIndex)
+    if permanent.firstIndex > 0 { (head.permanentCount, head.permanentRoot) = (permanent.tree.count, permanent.tree.root) }
+    return head
   }
 }

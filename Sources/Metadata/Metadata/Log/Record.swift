@@ -18,6 +18,8 @@ package struct Record: Sendable, Hashable {
   package var previousHash: RecordHash
   /// See `RecordHash.of`.
   package var hash: RecordHash
+  /// An older version has kept it, and its source has no proof of it.
+  package var isUnproved = false
 
   package init(
     index: UInt64, term: UInt64, previousIndex: UInt64, timeMicroseconds: Int64, principal: String,

@@ -14,13 +14,21 @@ package struct RecordTree: Sendable, Equatable {
   package private(set) var peaks: [RecordHash] = []
   /// The latest time of any record, in microseconds since 1970-01-01 UTC: it never decreases.
   package private(set) var latestTimeMicroseconds: Int64 = 0
+  /// The number of records before the `PermanentTree` began.
+  package private(set) var olderCount: UInt64 = 0
+  /// The right siblings on the path of the last of them, the lowest first. Their proofs need no other later node.
+  package private(set) var bridge: [RecordHash] = []
 
   /// The tree without records.
   package init() {}
 
   /// A stored tree; nil if the number of peaks does not match the count.
-  package init?(firstIndex: UInt64, count: UInt64, peaks: [RecordHash], latestTimeMicroseconds: Int64) {
+  package init?(
+    firstIndex: UInt64, count: UInt64, peaks: [RecordHash], latestTimeMicroseconds: Int64, olderCount: UInt64 = 0,
+    bridge: [RecordHash] = []
+  ) {
     guard count.nonzeroBitCount == peaks.count else { return nil }
+    (self.olderCount, self.bridge) = (olderCount, bridge)
     self.firstIndex = firstIndex
     self.count = count
     self.peaks = peaks
@@ -42,12 +50,28 @@ package struct RecordTree: Sendable, Equatable {
   package mutating func append(index: UInt64, hash: RecordHash, onNode: (RecordHash) -> Void) {
     if count == 0 { firstIndex = index }
     var node = RecordHash.leaf(hash)
-    for _ in 0..<(~count).trailingZeroBitCount {
+    for level in 0..<(~count).trailingZeroBitCount {
+      if isBridge(level: level, count >> UInt64(level)) { bridge.append(node) }
       node = RecordHash.node(peaks.removeLast(), node)
       onNode(node)
     }
     peaks.append(node)
     count += 1
+  }
+
+  /// Marks all present records as older than the `PermanentTree`.
+  mutating func beginBridge() { (olderCount, bridge) = (count, []) }
+
+  /// The node, if it belongs to the bridge.
+  package func bridgeNode(level: Int, _ place: UInt64) -> RecordHash? {
+    guard isBridge(level: level, place) else { return nil }
+    // The path has a right sibling at each level at which its own place is even.
+    let position = level - ((olderCount - 1) & (1 << UInt64(level) - 1)).nonzeroBitCount
+    return position < bridge.count ? bridge[position] : nil
+  }
+
+  private func isBridge(level: Int, _ place: UInt64) -> Bool {
+    olderCount > 0 && place & 1 == 1 && (olderCount - 1) >> UInt64(level) == place - 1
   }
 
   /// The root; for a tree without records, SHA-256 of empty input.

@@ -182,15 +182,3 @@ package struct HistoryIndex: Sendable {
     return found.events.isEmpty ? nil : found
   }
 }
-
-extension Record {
-  /// Whether it changes no definition, route or node. Under load, most records are such.
-  package var isRoutine: Bool {
-    events.allSatisfy {
-      switch $0 {
-      case .sequenceReserved, .migration(.progressed), .stream(.slotAdvanced), .stream(.importProgressed): true
-      default: $0.family == .transactions
-      }
-    }
-  }
-}

@@ -21,6 +21,7 @@ package enum RecordText {
     var head =
       "\(record.index)  \(AuditTime.text(record.timeMicroseconds))  term \(record.term)  by \(record.principal)"
     if let cause = record.cause { head += "  because of \(cause)" }
+    if record.isUnproved { head += "  (kept without a proof)" }
     let events = zip(record.events, texts).filter { $0.0.statement == nil }
     return
       ([head] + statements.map { "    \(text($0, at: record.timeMicroseconds))" }

@@ -43,6 +43,8 @@ struct ClusterDecider {
     }
     if name == SigningKeys.secretName || name.hasPrefix(SigningKeys.keyPrefix) {
       try checkSigningKey(name, value)
+    } else if name == PermanentTree.restartSetting {
+      try decision.require(FeatureLevel.audits, "permanent records")
     } else if name.hasPrefix(AccessToken.settingsPrefix), let value, AccessToken(settingName: name, value: value) == nil {
       // Whatever this was meant to be, it must not stay in the log forever: it may be a secret.
       throw Rejection(

@@ -32,6 +32,14 @@ package nonisolated struct Kunlog_Metadata_V1_ChronicleRequest: Sendable {
 
   package var clusterID: Data = Data()
 
+  package var afterIndex: UInt64 = 0
+
+  /// 0: up to the first record of the archive.
+  package var throughIndex: UInt64 = 0
+
+  /// All permanent records up to now, whatever the indexes, and then a part with `end`.
+  package var isExport: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -44,9 +52,76 @@ package nonisolated struct Kunlog_Metadata_V1_ChroniclePart: Sendable {
 
   package var records: [Kunlog_Metadata_V1_SealedRecord] = []
 
+  package var proofs: [Kunlog_Metadata_V1_ChroniclePart.OlderProof] = []
+
+  package var end: Kunlog_Metadata_V1_ChroniclePart.End {
+    get {_end ?? Kunlog_Metadata_V1_ChroniclePart.End()}
+    set {_end = newValue}
+  }
+  /// Returns true if `end` has been explicitly set.
+  package var hasEnd: Bool {self._end != nil}
+  /// Clears the value of `end`. Subsequent reads from it will return its default value.
+  package mutating func clearEnd() {self._end = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
+  /// Leads from a record before the permanent tree to `ImagePermanentTree.older_root`.
+  package nonisolated struct OlderProof: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var index: UInt64 = 0
+
+    package var leaf: UInt64 = 0
+
+    package var path: [Data] = []
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct End: @unchecked Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Its checkpoint also covers the older records of the export.
+    package var head: Kunlog_Metadata_V1_LogHead {
+      get {_storage._head ?? Kunlog_Metadata_V1_LogHead()}
+      set {_uniqueStorage()._head = newValue}
+    }
+    /// Returns true if `head` has been explicitly set.
+    package var hasHead: Bool {_storage._head != nil}
+    /// Clears the value of `head`. Subsequent reads from it will return its default value.
+    package mutating func clearHead() {_uniqueStorage()._head = nil}
+
+    package var tree: Kunlog_Metadata_V1_ImagePermanentTree {
+      get {_storage._tree ?? Kunlog_Metadata_V1_ImagePermanentTree()}
+      set {_uniqueStorage()._tree = newValue}
+    }
+    /// Returns true if `tree` has been explicitly set.
+    package var hasTree: Bool {_storage._tree != nil}
+    /// Clears the value of `tree`. Subsequent reads from it will return its default value.
+    package mutating func clearTree() {_uniqueStorage()._tree = nil}
+
+    /// The values of the settings with the public keys, the oldest first.
+    package var keys: [String] {
+      get {_storage._keys}
+      set {_uniqueStorage()._keys = newValue}
+    }
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _storage = _StorageClass.defaultInstance
+  }
+
   package init() {}
+
+  fileprivate var _end: Kunlog_Metadata_V1_ChroniclePart.End? = nil
 }
 
 package nonisolated struct Kunlog_Metadata_V1_ImageAtRequest: Sendable {
@@ -79,6 +154,13 @@ package nonisolated struct Kunlog_Metadata_V1_ImageAtRequest: Sendable {
 
   /// Instead of a moment: an image with nothing but the decisions that are open now. Since feature level 29.
   package var onlyTransactions: Bool = false
+
+  /// As in SubscribeRequest.
+  package var withSecrets: Bool = false
+
+  /// If the moment's routine records are pruned, answer from the permanent ones: without positions of sequences, and without
+  /// transactions.
+  package var allowPruned: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -151,6 +233,16 @@ package nonisolated struct Kunlog_Metadata_V1_LogHead: Sendable {
   /// The first record of the tree.
   package var firstIndex: UInt64 = 0
 
+  /// The tree of the permanent records among them; 0 before feature level 30.
+  package var permanentCount: UInt64 = 0
+
+  package var permanentRoot: Data = Data()
+
+  /// If asked for: the head as a signed note of C2SP, and the Ed25519 key that has signed it.
+  package var checkpoint: String = String()
+
+  package var key: Data = Data()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -165,6 +257,9 @@ package nonisolated struct Kunlog_Metadata_V1_HeadRequest: Sendable {
 
   /// Of the tree with so many records; 0: the latest (linearizable).
   package var count: UInt64 = 0
+
+  /// The leader records a key for the first signed head; until then, other nodes answer UNAVAILABLE.
+  package var isSigned: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -183,46 +278,54 @@ package nonisolated struct Kunlog_Metadata_V1_ProveRecordRequest: Sendable {
   /// The head with so many records; 0: the latest.
   package var count: UInt64 = 0
 
+  /// Counts and the path are those of the permanent tree. The answer's head has only its count and root.
+  package var isPermanent: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 }
 
-package nonisolated struct Kunlog_Metadata_V1_RecordProof: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_RecordProof: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var head: Kunlog_Metadata_V1_LogHead {
-    get {_head ?? Kunlog_Metadata_V1_LogHead()}
-    set {_head = newValue}
+    get {_storage._head ?? Kunlog_Metadata_V1_LogHead()}
+    set {_uniqueStorage()._head = newValue}
   }
   /// Returns true if `head` has been explicitly set.
-  package var hasHead: Bool {self._head != nil}
+  package var hasHead: Bool {_storage._head != nil}
   /// Clears the value of `head`. Subsequent reads from it will return its default value.
-  package mutating func clearHead() {self._head = nil}
+  package mutating func clearHead() {_uniqueStorage()._head = nil}
 
   package var record: Kunlog_Metadata_V1_SealedRecord {
-    get {_record ?? Kunlog_Metadata_V1_SealedRecord()}
-    set {_record = newValue}
+    get {_storage._record ?? Kunlog_Metadata_V1_SealedRecord()}
+    set {_uniqueStorage()._record = newValue}
   }
   /// Returns true if `record` has been explicitly set.
-  package var hasRecord: Bool {self._record != nil}
+  package var hasRecord: Bool {_storage._record != nil}
   /// Clears the value of `record`. Subsequent reads from it will return its default value.
-  package mutating func clearRecord() {self._record = nil}
+  package mutating func clearRecord() {_uniqueStorage()._record = nil}
 
   /// The record's place in the tree, from 0.
-  package var leaf: UInt64 = 0
+  package var leaf: UInt64 {
+    get {_storage._leaf}
+    set {_uniqueStorage()._leaf = newValue}
+  }
 
   /// RFC 9162, section 2.1.3.1: from the leaf to the root.
-  package var path: [Data] = []
+  package var path: [Data] {
+    get {_storage._path}
+    set {_uniqueStorage()._path = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _head: Kunlog_Metadata_V1_LogHead? = nil
-  fileprivate var _record: Kunlog_Metadata_V1_SealedRecord? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Metadata_V1_ProveConsistencyRequest: Sendable {
@@ -237,43 +340,48 @@ package nonisolated struct Kunlog_Metadata_V1_ProveConsistencyRequest: Sendable 
   /// 0: the latest head.
   package var secondCount: UInt64 = 0
 
+  /// As in ProveRecordRequest.
+  package var isPermanent: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 }
 
-package nonisolated struct Kunlog_Metadata_V1_ConsistencyProof: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_ConsistencyProof: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var first: Kunlog_Metadata_V1_LogHead {
-    get {_first ?? Kunlog_Metadata_V1_LogHead()}
-    set {_first = newValue}
+    get {_storage._first ?? Kunlog_Metadata_V1_LogHead()}
+    set {_uniqueStorage()._first = newValue}
   }
   /// Returns true if `first` has been explicitly set.
-  package var hasFirst: Bool {self._first != nil}
+  package var hasFirst: Bool {_storage._first != nil}
   /// Clears the value of `first`. Subsequent reads from it will return its default value.
-  package mutating func clearFirst() {self._first = nil}
+  package mutating func clearFirst() {_uniqueStorage()._first = nil}
 
   package var second: Kunlog_Metadata_V1_LogHead {
-    get {_second ?? Kunlog_Metadata_V1_LogHead()}
-    set {_second = newValue}
+    get {_storage._second ?? Kunlog_Metadata_V1_LogHead()}
+    set {_uniqueStorage()._second = newValue}
   }
   /// Returns true if `second` has been explicitly set.
-  package var hasSecond: Bool {self._second != nil}
+  package var hasSecond: Bool {_storage._second != nil}
   /// Clears the value of `second`. Subsequent reads from it will return its default value.
-  package mutating func clearSecond() {self._second = nil}
+  package mutating func clearSecond() {_uniqueStorage()._second = nil}
 
   /// RFC 9162, section 2.1.4.1.
-  package var path: [Data] = []
+  package var path: [Data] {
+    get {_storage._path}
+    set {_uniqueStorage()._path = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _first: Kunlog_Metadata_V1_LogHead? = nil
-  fileprivate var _second: Kunlog_Metadata_V1_LogHead? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Metadata_V1_LogStatusRequest: Sendable {
@@ -552,49 +660,79 @@ package nonisolated struct Kunlog_Metadata_V1_VerifyResponse: Sendable {
     package init() {}
   }
 
-  package nonisolated struct Result: Sendable {
+  package nonisolated struct Result: @unchecked Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
-    package var nodeID: UInt64 = 0
+    package var nodeID: UInt64 {
+      get {_storage._nodeID}
+      set {_uniqueStorage()._nodeID = newValue}
+    }
 
-    package var firstIndex: UInt64 = 0
+    package var firstIndex: UInt64 {
+      get {_storage._firstIndex}
+      set {_uniqueStorage()._firstIndex = newValue}
+    }
 
     package var head: Kunlog_Metadata_V1_LogHead {
-      get {_head ?? Kunlog_Metadata_V1_LogHead()}
-      set {_head = newValue}
+      get {_storage._head ?? Kunlog_Metadata_V1_LogHead()}
+      set {_uniqueStorage()._head = newValue}
     }
     /// Returns true if `head` has been explicitly set.
-    package var hasHead: Bool {self._head != nil}
+    package var hasHead: Bool {_storage._head != nil}
     /// Clears the value of `head`. Subsequent reads from it will return its default value.
-    package mutating func clearHead() {self._head = nil}
+    package mutating func clearHead() {_uniqueStorage()._head = nil}
 
     /// SHA-256 of the state after `head.record_index`, as a snapshot's parts: the same on every replica.
-    package var imageDigest: Data = Data()
+    package var imageDigest: Data {
+      get {_storage._imageDigest}
+      set {_uniqueStorage()._imageDigest = newValue}
+    }
 
-    package var records: UInt64 = 0
+    package var records: UInt64 {
+      get {_storage._records}
+      set {_uniqueStorage()._records = newValue}
+    }
 
-    package var bytes: UInt64 = 0
+    package var bytes: UInt64 {
+      get {_storage._bytes}
+      set {_uniqueStorage()._bytes = newValue}
+    }
 
-    package var findings: UInt64 = 0
+    package var findings: UInt64 {
+      get {_storage._findings}
+      set {_uniqueStorage()._findings = newValue}
+    }
 
     /// Snapshots that were compared with the fold of the records.
-    package var snapshots: UInt32 = 0
+    package var snapshots: UInt32 {
+      get {_storage._snapshots}
+      set {_uniqueStorage()._snapshots = newValue}
+    }
 
     /// The last record that was followed, and its hash.
-    package var lastIndex: UInt64 = 0
+    package var lastIndex: UInt64 {
+      get {_storage._lastIndex}
+      set {_uniqueStorage()._lastIndex = newValue}
+    }
 
-    package var lastHash: Data = Data()
+    package var lastHash: Data {
+      get {_storage._lastHash}
+      set {_uniqueStorage()._lastHash = newValue}
+    }
 
     /// Records in which an older version has left a password; at most 1000.
-    package var recordsWithPasswords: [UInt64] = []
+    package var recordsWithPasswords: [UInt64] {
+      get {_storage._recordsWithPasswords}
+      set {_uniqueStorage()._recordsWithPasswords = newValue}
+    }
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
-    fileprivate var _head: Kunlog_Metadata_V1_LogHead? = nil
+    fileprivate var _storage = _StorageClass.defaultInstance
   }
 
   package init() {}
@@ -860,7 +998,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_ChronicleRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ChronicleRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}after_index\0\u{3}through_index\0\u{3}is_export\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -869,6 +1007,9 @@ nonisolated extension Kunlog_Metadata_V1_ChronicleRequest: SwiftProtobuf.Message
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.afterIndex) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.throughIndex) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isExport) }()
       default: break
       }
     }
@@ -878,11 +1019,23 @@ nonisolated extension Kunlog_Metadata_V1_ChronicleRequest: SwiftProtobuf.Message
     if !self.clusterID.isEmpty {
       try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
     }
+    if self.afterIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.afterIndex, fieldNumber: 2)
+    }
+    if self.throughIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.throughIndex, fieldNumber: 3)
+    }
+    if self.isExport != false {
+      try visitor.visitSingularBoolField(value: self.isExport, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_ChronicleRequest, rhs: Kunlog_Metadata_V1_ChronicleRequest) -> Bool {
     if lhs.clusterID != rhs.clusterID {return false}
+    if lhs.afterIndex != rhs.afterIndex {return false}
+    if lhs.throughIndex != rhs.throughIndex {return false}
+    if lhs.isExport != rhs.isExport {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -890,7 +1043,7 @@ nonisolated extension Kunlog_Metadata_V1_ChronicleRequest: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Metadata_V1_ChroniclePart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ChroniclePart"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}records\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}records\0\u{1}proofs\0\u{1}end\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -899,20 +1052,158 @@ nonisolated extension Kunlog_Metadata_V1_ChroniclePart: SwiftProtobuf.Message, S
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.records) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.proofs) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._end) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if !self.records.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.records, fieldNumber: 1)
     }
+    if !self.proofs.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.proofs, fieldNumber: 2)
+    }
+    try { if let v = self._end {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_ChroniclePart, rhs: Kunlog_Metadata_V1_ChroniclePart) -> Bool {
     if lhs.records != rhs.records {return false}
+    if lhs.proofs != rhs.proofs {return false}
+    if lhs._end != rhs._end {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_ChroniclePart.OlderProof: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_ChroniclePart.protoMessageName + ".OlderProof"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}leaf\0\u{1}path\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.leaf) }()
+      case 3: try { try decoder.decodeRepeatedBytesField(value: &self.path) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.index != 0 {
+      try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 1)
+    }
+    if self.leaf != 0 {
+      try visitor.visitSingularUInt64Field(value: self.leaf, fieldNumber: 2)
+    }
+    if !self.path.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.path, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_ChroniclePart.OlderProof, rhs: Kunlog_Metadata_V1_ChroniclePart.OlderProof) -> Bool {
+    if lhs.index != rhs.index {return false}
+    if lhs.leaf != rhs.leaf {return false}
+    if lhs.path != rhs.path {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_ChroniclePart.End: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_ChroniclePart.protoMessageName + ".End"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}head\0\u{1}tree\0\u{1}keys\0")
+
+  fileprivate class _StorageClass {
+    var _head: Kunlog_Metadata_V1_LogHead? = nil
+    var _tree: Kunlog_Metadata_V1_ImagePermanentTree? = nil
+    var _keys: [String] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _head = source._head
+      _tree = source._tree
+      _keys = source._keys
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._head) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._tree) }()
+        case 3: try { try decoder.decodeRepeatedStringField(value: &_storage._keys) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._head {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._tree {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      if !_storage._keys.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._keys, fieldNumber: 3)
+      }
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_ChroniclePart.End, rhs: Kunlog_Metadata_V1_ChroniclePart.End) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._head != rhs_storage._head {return false}
+        if _storage._tree != rhs_storage._tree {return false}
+        if _storage._keys != rhs_storage._keys {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -920,7 +1211,7 @@ nonisolated extension Kunlog_Metadata_V1_ChroniclePart: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImageAtRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{3}time_microseconds\0\u{3}only_transactions\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{3}time_microseconds\0\u{3}only_transactions\0\u{3}with_secrets\0\u{3}allow_pruned\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -946,6 +1237,8 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
         }
       }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.onlyTransactions) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.withSecrets) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.allowPruned) }()
       default: break
       }
     }
@@ -973,6 +1266,12 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
     if self.onlyTransactions != false {
       try visitor.visitSingularBoolField(value: self.onlyTransactions, fieldNumber: 4)
     }
+    if self.withSecrets != false {
+      try visitor.visitSingularBoolField(value: self.withSecrets, fieldNumber: 5)
+    }
+    if self.allowPruned != false {
+      try visitor.visitSingularBoolField(value: self.allowPruned, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -980,6 +1279,8 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.moment != rhs.moment {return false}
     if lhs.onlyTransactions != rhs.onlyTransactions {return false}
+    if lhs.withSecrets != rhs.withSecrets {return false}
+    if lhs.allowPruned != rhs.allowPruned {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1051,7 +1352,7 @@ nonisolated extension Kunlog_Metadata_V1_SealedImageAtResponse: SwiftProtobuf.Me
 
 nonisolated extension Kunlog_Metadata_V1_LogHead: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LogHead"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}count\0\u{3}record_index\0\u{3}chain_hash\0\u{1}root\0\u{3}first_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}count\0\u{3}record_index\0\u{3}chain_hash\0\u{1}root\0\u{3}first_index\0\u{3}permanent_count\0\u{3}permanent_root\0\u{1}checkpoint\0\u{1}key\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1065,6 +1366,10 @@ nonisolated extension Kunlog_Metadata_V1_LogHead: SwiftProtobuf.Message, SwiftPr
       case 4: try { try decoder.decodeSingularBytesField(value: &self.chainHash) }()
       case 5: try { try decoder.decodeSingularBytesField(value: &self.root) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.firstIndex) }()
+      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.permanentCount) }()
+      case 8: try { try decoder.decodeSingularBytesField(value: &self.permanentRoot) }()
+      case 9: try { try decoder.decodeSingularStringField(value: &self.checkpoint) }()
+      case 10: try { try decoder.decodeSingularBytesField(value: &self.key) }()
       default: break
       }
     }
@@ -1089,6 +1394,18 @@ nonisolated extension Kunlog_Metadata_V1_LogHead: SwiftProtobuf.Message, SwiftPr
     if self.firstIndex != 0 {
       try visitor.visitSingularUInt64Field(value: self.firstIndex, fieldNumber: 6)
     }
+    if self.permanentCount != 0 {
+      try visitor.visitSingularUInt64Field(value: self.permanentCount, fieldNumber: 7)
+    }
+    if !self.permanentRoot.isEmpty {
+      try visitor.visitSingularBytesField(value: self.permanentRoot, fieldNumber: 8)
+    }
+    if !self.checkpoint.isEmpty {
+      try visitor.visitSingularStringField(value: self.checkpoint, fieldNumber: 9)
+    }
+    if !self.key.isEmpty {
+      try visitor.visitSingularBytesField(value: self.key, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1099,6 +1416,10 @@ nonisolated extension Kunlog_Metadata_V1_LogHead: SwiftProtobuf.Message, SwiftPr
     if lhs.chainHash != rhs.chainHash {return false}
     if lhs.root != rhs.root {return false}
     if lhs.firstIndex != rhs.firstIndex {return false}
+    if lhs.permanentCount != rhs.permanentCount {return false}
+    if lhs.permanentRoot != rhs.permanentRoot {return false}
+    if lhs.checkpoint != rhs.checkpoint {return false}
+    if lhs.key != rhs.key {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1106,7 +1427,7 @@ nonisolated extension Kunlog_Metadata_V1_LogHead: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension Kunlog_Metadata_V1_HeadRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HeadRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}count\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}count\0\u{3}is_signed\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1116,6 +1437,7 @@ nonisolated extension Kunlog_Metadata_V1_HeadRequest: SwiftProtobuf.Message, Swi
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.count) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isSigned) }()
       default: break
       }
     }
@@ -1128,12 +1450,16 @@ nonisolated extension Kunlog_Metadata_V1_HeadRequest: SwiftProtobuf.Message, Swi
     if self.count != 0 {
       try visitor.visitSingularUInt64Field(value: self.count, fieldNumber: 2)
     }
+    if self.isSigned != false {
+      try visitor.visitSingularBoolField(value: self.isSigned, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_HeadRequest, rhs: Kunlog_Metadata_V1_HeadRequest) -> Bool {
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.count != rhs.count {return false}
+    if lhs.isSigned != rhs.isSigned {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1141,7 +1467,7 @@ nonisolated extension Kunlog_Metadata_V1_HeadRequest: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Metadata_V1_ProveRecordRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ProveRecordRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{1}count\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{1}count\0\u{3}is_permanent\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1152,6 +1478,7 @@ nonisolated extension Kunlog_Metadata_V1_ProveRecordRequest: SwiftProtobuf.Messa
       case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.count) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isPermanent) }()
       default: break
       }
     }
@@ -1167,6 +1494,9 @@ nonisolated extension Kunlog_Metadata_V1_ProveRecordRequest: SwiftProtobuf.Messa
     if self.count != 0 {
       try visitor.visitSingularUInt64Field(value: self.count, fieldNumber: 3)
     }
+    if self.isPermanent != false {
+      try visitor.visitSingularBoolField(value: self.isPermanent, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1174,6 +1504,7 @@ nonisolated extension Kunlog_Metadata_V1_ProveRecordRequest: SwiftProtobuf.Messa
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.index != rhs.index {return false}
     if lhs.count != rhs.count {return false}
+    if lhs.isPermanent != rhs.isPermanent {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1183,46 +1514,88 @@ nonisolated extension Kunlog_Metadata_V1_RecordProof: SwiftProtobuf.Message, Swi
   package static let protoMessageName: String = _protobuf_package + ".RecordProof"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}head\0\u{1}record\0\u{1}leaf\0\u{1}path\0")
 
+  fileprivate class _StorageClass {
+    var _head: Kunlog_Metadata_V1_LogHead? = nil
+    var _record: Kunlog_Metadata_V1_SealedRecord? = nil
+    var _leaf: UInt64 = 0
+    var _path: [Data] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _head = source._head
+      _record = source._record
+      _leaf = source._leaf
+      _path = source._path
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._head) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._record) }()
-      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.leaf) }()
-      case 4: try { try decoder.decodeRepeatedBytesField(value: &self.path) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._head) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._record) }()
+        case 3: try { try decoder.decodeSingularUInt64Field(value: &_storage._leaf) }()
+        case 4: try { try decoder.decodeRepeatedBytesField(value: &_storage._path) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._head {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._record {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
-    if self.leaf != 0 {
-      try visitor.visitSingularUInt64Field(value: self.leaf, fieldNumber: 3)
-    }
-    if !self.path.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.path, fieldNumber: 4)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._head {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._record {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      if _storage._leaf != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._leaf, fieldNumber: 3)
+      }
+      if !_storage._path.isEmpty {
+        try visitor.visitRepeatedBytesField(value: _storage._path, fieldNumber: 4)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_RecordProof, rhs: Kunlog_Metadata_V1_RecordProof) -> Bool {
-    if lhs._head != rhs._head {return false}
-    if lhs._record != rhs._record {return false}
-    if lhs.leaf != rhs.leaf {return false}
-    if lhs.path != rhs.path {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._head != rhs_storage._head {return false}
+        if _storage._record != rhs_storage._record {return false}
+        if _storage._leaf != rhs_storage._leaf {return false}
+        if _storage._path != rhs_storage._path {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1230,7 +1603,7 @@ nonisolated extension Kunlog_Metadata_V1_RecordProof: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Metadata_V1_ProveConsistencyRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ProveConsistencyRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}first_count\0\u{3}second_count\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}first_count\0\u{3}second_count\0\u{3}is_permanent\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1241,6 +1614,7 @@ nonisolated extension Kunlog_Metadata_V1_ProveConsistencyRequest: SwiftProtobuf.
       case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.firstCount) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.secondCount) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isPermanent) }()
       default: break
       }
     }
@@ -1256,6 +1630,9 @@ nonisolated extension Kunlog_Metadata_V1_ProveConsistencyRequest: SwiftProtobuf.
     if self.secondCount != 0 {
       try visitor.visitSingularUInt64Field(value: self.secondCount, fieldNumber: 3)
     }
+    if self.isPermanent != false {
+      try visitor.visitSingularBoolField(value: self.isPermanent, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1263,6 +1640,7 @@ nonisolated extension Kunlog_Metadata_V1_ProveConsistencyRequest: SwiftProtobuf.
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.firstCount != rhs.firstCount {return false}
     if lhs.secondCount != rhs.secondCount {return false}
+    if lhs.isPermanent != rhs.isPermanent {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1272,41 +1650,81 @@ nonisolated extension Kunlog_Metadata_V1_ConsistencyProof: SwiftProtobuf.Message
   package static let protoMessageName: String = _protobuf_package + ".ConsistencyProof"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}first\0\u{1}second\0\u{1}path\0")
 
+  fileprivate class _StorageClass {
+    var _first: Kunlog_Metadata_V1_LogHead? = nil
+    var _second: Kunlog_Metadata_V1_LogHead? = nil
+    var _path: [Data] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _first = source._first
+      _second = source._second
+      _path = source._path
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._first) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._second) }()
-      case 3: try { try decoder.decodeRepeatedBytesField(value: &self.path) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._first) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._second) }()
+        case 3: try { try decoder.decodeRepeatedBytesField(value: &_storage._path) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._first {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._second {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
-    if !self.path.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.path, fieldNumber: 3)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._first {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._second {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      if !_storage._path.isEmpty {
+        try visitor.visitRepeatedBytesField(value: _storage._path, fieldNumber: 3)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_ConsistencyProof, rhs: Kunlog_Metadata_V1_ConsistencyProof) -> Bool {
-    if lhs._first != rhs._first {return false}
-    if lhs._second != rhs._second {return false}
-    if lhs.path != rhs.path {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._first != rhs_storage._first {return false}
+        if _storage._second != rhs_storage._second {return false}
+        if _storage._path != rhs_storage._path {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1850,81 +2268,137 @@ nonisolated extension Kunlog_Metadata_V1_VerifyResponse.Result: SwiftProtobuf.Me
   package static let protoMessageName: String = Kunlog_Metadata_V1_VerifyResponse.protoMessageName + ".Result"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{3}first_index\0\u{1}head\0\u{3}image_digest\0\u{1}records\0\u{1}bytes\0\u{1}findings\0\u{1}snapshots\0\u{3}last_index\0\u{3}last_hash\0\u{3}records_with_passwords\0")
 
+  fileprivate class _StorageClass {
+    var _nodeID: UInt64 = 0
+    var _firstIndex: UInt64 = 0
+    var _head: Kunlog_Metadata_V1_LogHead? = nil
+    var _imageDigest: Data = Data()
+    var _records: UInt64 = 0
+    var _bytes: UInt64 = 0
+    var _findings: UInt64 = 0
+    var _snapshots: UInt32 = 0
+    var _lastIndex: UInt64 = 0
+    var _lastHash: Data = Data()
+    var _recordsWithPasswords: [UInt64] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _nodeID = source._nodeID
+      _firstIndex = source._firstIndex
+      _head = source._head
+      _imageDigest = source._imageDigest
+      _records = source._records
+      _bytes = source._bytes
+      _findings = source._findings
+      _snapshots = source._snapshots
+      _lastIndex = source._lastIndex
+      _lastHash = source._lastHash
+      _recordsWithPasswords = source._recordsWithPasswords
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.nodeID) }()
-      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.firstIndex) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._head) }()
-      case 4: try { try decoder.decodeSingularBytesField(value: &self.imageDigest) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.records) }()
-      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.bytes) }()
-      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.findings) }()
-      case 8: try { try decoder.decodeSingularUInt32Field(value: &self.snapshots) }()
-      case 9: try { try decoder.decodeSingularUInt64Field(value: &self.lastIndex) }()
-      case 10: try { try decoder.decodeSingularBytesField(value: &self.lastHash) }()
-      case 11: try { try decoder.decodeRepeatedUInt64Field(value: &self.recordsWithPasswords) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._nodeID) }()
+        case 2: try { try decoder.decodeSingularUInt64Field(value: &_storage._firstIndex) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._head) }()
+        case 4: try { try decoder.decodeSingularBytesField(value: &_storage._imageDigest) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._records) }()
+        case 6: try { try decoder.decodeSingularUInt64Field(value: &_storage._bytes) }()
+        case 7: try { try decoder.decodeSingularUInt64Field(value: &_storage._findings) }()
+        case 8: try { try decoder.decodeSingularUInt32Field(value: &_storage._snapshots) }()
+        case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._lastIndex) }()
+        case 10: try { try decoder.decodeSingularBytesField(value: &_storage._lastHash) }()
+        case 11: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._recordsWithPasswords) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.nodeID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.nodeID, fieldNumber: 1)
-    }
-    if self.firstIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.firstIndex, fieldNumber: 2)
-    }
-    try { if let v = self._head {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    } }()
-    if !self.imageDigest.isEmpty {
-      try visitor.visitSingularBytesField(value: self.imageDigest, fieldNumber: 4)
-    }
-    if self.records != 0 {
-      try visitor.visitSingularUInt64Field(value: self.records, fieldNumber: 5)
-    }
-    if self.bytes != 0 {
-      try visitor.visitSingularUInt64Field(value: self.bytes, fieldNumber: 6)
-    }
-    if self.findings != 0 {
-      try visitor.visitSingularUInt64Field(value: self.findings, fieldNumber: 7)
-    }
-    if self.snapshots != 0 {
-      try visitor.visitSingularUInt32Field(value: self.snapshots, fieldNumber: 8)
-    }
-    if self.lastIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.lastIndex, fieldNumber: 9)
-    }
-    if !self.lastHash.isEmpty {
-      try visitor.visitSingularBytesField(value: self.lastHash, fieldNumber: 10)
-    }
-    if !self.recordsWithPasswords.isEmpty {
-      try visitor.visitPackedUInt64Field(value: self.recordsWithPasswords, fieldNumber: 11)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._nodeID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._nodeID, fieldNumber: 1)
+      }
+      if _storage._firstIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._firstIndex, fieldNumber: 2)
+      }
+      try { if let v = _storage._head {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
+      if !_storage._imageDigest.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._imageDigest, fieldNumber: 4)
+      }
+      if _storage._records != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._records, fieldNumber: 5)
+      }
+      if _storage._bytes != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._bytes, fieldNumber: 6)
+      }
+      if _storage._findings != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._findings, fieldNumber: 7)
+      }
+      if _storage._snapshots != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._snapshots, fieldNumber: 8)
+      }
+      if _storage._lastIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._lastIndex, fieldNumber: 9)
+      }
+      if !_storage._lastHash.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._lastHash, fieldNumber: 10)
+      }
+      if !_storage._recordsWithPasswords.isEmpty {
+        try visitor.visitPackedUInt64Field(value: _storage._recordsWithPasswords, fieldNumber: 11)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_VerifyResponse.Result, rhs: Kunlog_Metadata_V1_VerifyResponse.Result) -> Bool {
-    if lhs.nodeID != rhs.nodeID {return false}
-    if lhs.firstIndex != rhs.firstIndex {return false}
-    if lhs._head != rhs._head {return false}
-    if lhs.imageDigest != rhs.imageDigest {return false}
-    if lhs.records != rhs.records {return false}
-    if lhs.bytes != rhs.bytes {return false}
-    if lhs.findings != rhs.findings {return false}
-    if lhs.snapshots != rhs.snapshots {return false}
-    if lhs.lastIndex != rhs.lastIndex {return false}
-    if lhs.lastHash != rhs.lastHash {return false}
-    if lhs.recordsWithPasswords != rhs.recordsWithPasswords {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._nodeID != rhs_storage._nodeID {return false}
+        if _storage._firstIndex != rhs_storage._firstIndex {return false}
+        if _storage._head != rhs_storage._head {return false}
+        if _storage._imageDigest != rhs_storage._imageDigest {return false}
+        if _storage._records != rhs_storage._records {return false}
+        if _storage._bytes != rhs_storage._bytes {return false}
+        if _storage._findings != rhs_storage._findings {return false}
+        if _storage._snapshots != rhs_storage._snapshots {return false}
+        if _storage._lastIndex != rhs_storage._lastIndex {return false}
+        if _storage._lastHash != rhs_storage._lastHash {return false}
+        if _storage._recordsWithPasswords != rhs_storage._recordsWithPasswords {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

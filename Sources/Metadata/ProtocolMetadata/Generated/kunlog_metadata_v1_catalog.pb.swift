@@ -1218,6 +1218,7 @@ package nonisolated struct Kunlog_Metadata_V1_Role: Sendable {
 
   /// SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey; never a password. Since feature level 7 a blank and the verifier
   /// of mysql_native_password may follow.
+  /// Since feature level 30, records have only a seal: SEALED$ and a digest, or EXPOSED$ if an older record has the verifier.
   package var verifier: String {
     get {_verifier ?? String()}
     set {_verifier = newValue}

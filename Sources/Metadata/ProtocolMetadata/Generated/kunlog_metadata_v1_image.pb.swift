@@ -126,37 +126,99 @@ package nonisolated struct Kunlog_Metadata_V1_ImagePart: Sendable {
   package init() {}
 }
 
-package nonisolated struct Kunlog_Metadata_V1_ImageHeader: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_ImageHeader: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// The record that it is the state after.
-  package var index: UInt64 = 0
+  package var index: UInt64 {
+    get {_storage._index}
+    set {_uniqueStorage()._index = newValue}
+  }
 
   /// That record's hash.
-  package var hash: Data = Data()
+  package var hash: Data {
+    get {_storage._hash}
+    set {_uniqueStorage()._hash = newValue}
+  }
 
-  package var nextObjectID: UInt32 = 0
+  package var nextObjectID: UInt32 {
+    get {_storage._nextObjectID}
+    set {_uniqueStorage()._nextObjectID = newValue}
+  }
 
-  package var nextTabletID: UInt64 = 0
+  package var nextTabletID: UInt64 {
+    get {_storage._nextTabletID}
+    set {_uniqueStorage()._nextTabletID = newValue}
+  }
 
   /// Ids that are never used again.
-  package var removedNodes: [UInt64] = []
+  package var removedNodes: [UInt64] {
+    get {_storage._removedNodes}
+    set {_uniqueStorage()._removedNodes = newValue}
+  }
 
   /// 0 before the first migration.
-  package var nextMigrationID: UInt64 = 0
+  package var nextMigrationID: UInt64 {
+    get {_storage._nextMigrationID}
+    set {_uniqueStorage()._nextMigrationID = newValue}
+  }
 
   package var manager: Kunlog_Metadata_V1_ImageManager {
-    get {_manager ?? Kunlog_Metadata_V1_ImageManager()}
-    set {_manager = newValue}
+    get {_storage._manager ?? Kunlog_Metadata_V1_ImageManager()}
+    set {_uniqueStorage()._manager = newValue}
   }
   /// Returns true if `manager` has been explicitly set.
-  package var hasManager: Bool {self._manager != nil}
+  package var hasManager: Bool {_storage._manager != nil}
   /// Clears the value of `manager`. Subsequent reads from it will return its default value.
-  package mutating func clearManager() {self._manager = nil}
+  package mutating func clearManager() {_uniqueStorage()._manager = nil}
 
   /// Not set below feature level 3.
+  package var tree: Kunlog_Metadata_V1_ImageTree {
+    get {_storage._tree ?? Kunlog_Metadata_V1_ImageTree()}
+    set {_uniqueStorage()._tree = newValue}
+  }
+  /// Returns true if `tree` has been explicitly set.
+  package var hasTree: Bool {_storage._tree != nil}
+  /// Clears the value of `tree`. Subsequent reads from it will return its default value.
+  package mutating func clearTree() {_uniqueStorage()._tree = nil}
+
+  /// 0 before the first schema change.
+  package var nextSchemaChangeID: UInt64 {
+    get {_storage._nextSchemaChangeID}
+    set {_uniqueStorage()._nextSchemaChangeID = newValue}
+  }
+
+  /// Numbers that are never used again.
+  package var removedShards: [UInt32] {
+    get {_storage._removedShards}
+    set {_uniqueStorage()._removedShards = newValue}
+  }
+
+  /// Not set below feature level 30.
+  package var permanent: Kunlog_Metadata_V1_ImagePermanentTree {
+    get {_storage._permanent ?? Kunlog_Metadata_V1_ImagePermanentTree()}
+    set {_uniqueStorage()._permanent = newValue}
+  }
+  /// Returns true if `permanent` has been explicitly set.
+  package var hasPermanent: Bool {_storage._permanent != nil}
+  /// Clears the value of `permanent`. Subsequent reads from it will return its default value.
+  package mutating func clearPermanent() {_uniqueStorage()._permanent = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// The Merkle tree over the permanent records (docs/reference/history-format.md), folded.
+package nonisolated struct Kunlog_Metadata_V1_ImagePermanentTree: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
   package var tree: Kunlog_Metadata_V1_ImageTree {
     get {_tree ?? Kunlog_Metadata_V1_ImageTree()}
     set {_tree = newValue}
@@ -166,17 +228,18 @@ package nonisolated struct Kunlog_Metadata_V1_ImageHeader: Sendable {
   /// Clears the value of `tree`. Subsequent reads from it will return its default value.
   package mutating func clearTree() {self._tree = nil}
 
-  /// 0 before the first schema change.
-  package var nextSchemaChangeID: UInt64 = 0
+  /// Its first record.
+  package var firstIndex: UInt64 = 0
 
-  /// Numbers that are never used again.
-  package var removedShards: [UInt32] = []
+  /// The tree of all records before that one.
+  package var olderCount: UInt64 = 0
+
+  package var olderRoot: Data = Data()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _manager: Kunlog_Metadata_V1_ImageManager? = nil
   fileprivate var _tree: Kunlog_Metadata_V1_ImageTree? = nil
 }
 
@@ -197,6 +260,11 @@ package nonisolated struct Kunlog_Metadata_V1_ImageTree: Sendable {
 
   /// The latest time that any of its records bears.
   package var latestTimeMicroseconds: Int64 = 0
+
+  /// The number of records before the permanent tree began, and the later nodes that proofs of those records need.
+  package var olderCount: UInt64 = 0
+
+  package var bridge: [Data] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -855,7 +923,147 @@ nonisolated extension Kunlog_Metadata_V1_ImagePart: SwiftProtobuf.Message, Swift
 
 nonisolated extension Kunlog_Metadata_V1_ImageHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImageHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}hash\0\u{3}next_object_id\0\u{3}next_tablet_id\0\u{3}removed_nodes\0\u{3}next_migration_id\0\u{1}manager\0\u{1}tree\0\u{3}next_schema_change_id\0\u{3}removed_shards\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}hash\0\u{3}next_object_id\0\u{3}next_tablet_id\0\u{3}removed_nodes\0\u{3}next_migration_id\0\u{1}manager\0\u{1}tree\0\u{3}next_schema_change_id\0\u{3}removed_shards\0\u{1}permanent\0")
+
+  fileprivate class _StorageClass {
+    var _index: UInt64 = 0
+    var _hash: Data = Data()
+    var _nextObjectID: UInt32 = 0
+    var _nextTabletID: UInt64 = 0
+    var _removedNodes: [UInt64] = []
+    var _nextMigrationID: UInt64 = 0
+    var _manager: Kunlog_Metadata_V1_ImageManager? = nil
+    var _tree: Kunlog_Metadata_V1_ImageTree? = nil
+    var _nextSchemaChangeID: UInt64 = 0
+    var _removedShards: [UInt32] = []
+    var _permanent: Kunlog_Metadata_V1_ImagePermanentTree? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _index = source._index
+      _hash = source._hash
+      _nextObjectID = source._nextObjectID
+      _nextTabletID = source._nextTabletID
+      _removedNodes = source._removedNodes
+      _nextMigrationID = source._nextMigrationID
+      _manager = source._manager
+      _tree = source._tree
+      _nextSchemaChangeID = source._nextSchemaChangeID
+      _removedShards = source._removedShards
+      _permanent = source._permanent
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._index) }()
+        case 2: try { try decoder.decodeSingularBytesField(value: &_storage._hash) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._nextObjectID) }()
+        case 4: try { try decoder.decodeSingularUInt64Field(value: &_storage._nextTabletID) }()
+        case 5: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._removedNodes) }()
+        case 6: try { try decoder.decodeSingularUInt64Field(value: &_storage._nextMigrationID) }()
+        case 7: try { try decoder.decodeSingularMessageField(value: &_storage._manager) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._tree) }()
+        case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._nextSchemaChangeID) }()
+        case 10: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._removedShards) }()
+        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._permanent) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._index != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._index, fieldNumber: 1)
+      }
+      if !_storage._hash.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._hash, fieldNumber: 2)
+      }
+      if _storage._nextObjectID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._nextObjectID, fieldNumber: 3)
+      }
+      if _storage._nextTabletID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._nextTabletID, fieldNumber: 4)
+      }
+      if !_storage._removedNodes.isEmpty {
+        try visitor.visitPackedUInt64Field(value: _storage._removedNodes, fieldNumber: 5)
+      }
+      if _storage._nextMigrationID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._nextMigrationID, fieldNumber: 6)
+      }
+      try { if let v = _storage._manager {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      } }()
+      try { if let v = _storage._tree {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      if _storage._nextSchemaChangeID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._nextSchemaChangeID, fieldNumber: 9)
+      }
+      if !_storage._removedShards.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._removedShards, fieldNumber: 10)
+      }
+      try { if let v = _storage._permanent {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_ImageHeader, rhs: Kunlog_Metadata_V1_ImageHeader) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._index != rhs_storage._index {return false}
+        if _storage._hash != rhs_storage._hash {return false}
+        if _storage._nextObjectID != rhs_storage._nextObjectID {return false}
+        if _storage._nextTabletID != rhs_storage._nextTabletID {return false}
+        if _storage._removedNodes != rhs_storage._removedNodes {return false}
+        if _storage._nextMigrationID != rhs_storage._nextMigrationID {return false}
+        if _storage._manager != rhs_storage._manager {return false}
+        if _storage._tree != rhs_storage._tree {return false}
+        if _storage._nextSchemaChangeID != rhs_storage._nextSchemaChangeID {return false}
+        if _storage._removedShards != rhs_storage._removedShards {return false}
+        if _storage._permanent != rhs_storage._permanent {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_ImagePermanentTree: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ImagePermanentTree"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tree\0\u{3}first_index\0\u{3}older_count\0\u{3}older_root\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -863,16 +1071,10 @@ nonisolated extension Kunlog_Metadata_V1_ImageHeader: SwiftProtobuf.Message, Swi
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
-      case 2: try { try decoder.decodeSingularBytesField(value: &self.hash) }()
-      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.nextObjectID) }()
-      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.nextTabletID) }()
-      case 5: try { try decoder.decodeRepeatedUInt64Field(value: &self.removedNodes) }()
-      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.nextMigrationID) }()
-      case 7: try { try decoder.decodeSingularMessageField(value: &self._manager) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._tree) }()
-      case 9: try { try decoder.decodeSingularUInt64Field(value: &self.nextSchemaChangeID) }()
-      case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.removedShards) }()
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._tree) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.firstIndex) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.olderCount) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.olderRoot) }()
       default: break
       }
     }
@@ -883,50 +1085,26 @@ nonisolated extension Kunlog_Metadata_V1_ImageHeader: SwiftProtobuf.Message, Swi
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if self.index != 0 {
-      try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 1)
-    }
-    if !self.hash.isEmpty {
-      try visitor.visitSingularBytesField(value: self.hash, fieldNumber: 2)
-    }
-    if self.nextObjectID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.nextObjectID, fieldNumber: 3)
-    }
-    if self.nextTabletID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.nextTabletID, fieldNumber: 4)
-    }
-    if !self.removedNodes.isEmpty {
-      try visitor.visitPackedUInt64Field(value: self.removedNodes, fieldNumber: 5)
-    }
-    if self.nextMigrationID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.nextMigrationID, fieldNumber: 6)
-    }
-    try { if let v = self._manager {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
-    } }()
     try { if let v = self._tree {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
     } }()
-    if self.nextSchemaChangeID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.nextSchemaChangeID, fieldNumber: 9)
+    if self.firstIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.firstIndex, fieldNumber: 2)
     }
-    if !self.removedShards.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.removedShards, fieldNumber: 10)
+    if self.olderCount != 0 {
+      try visitor.visitSingularUInt64Field(value: self.olderCount, fieldNumber: 3)
+    }
+    if !self.olderRoot.isEmpty {
+      try visitor.visitSingularBytesField(value: self.olderRoot, fieldNumber: 4)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  package static func ==(lhs: Kunlog_Metadata_V1_ImageHeader, rhs: Kunlog_Metadata_V1_ImageHeader) -> Bool {
-    if lhs.index != rhs.index {return false}
-    if lhs.hash != rhs.hash {return false}
-    if lhs.nextObjectID != rhs.nextObjectID {return false}
-    if lhs.nextTabletID != rhs.nextTabletID {return false}
-    if lhs.removedNodes != rhs.removedNodes {return false}
-    if lhs.nextMigrationID != rhs.nextMigrationID {return false}
-    if lhs._manager != rhs._manager {return false}
+  package static func ==(lhs: Kunlog_Metadata_V1_ImagePermanentTree, rhs: Kunlog_Metadata_V1_ImagePermanentTree) -> Bool {
     if lhs._tree != rhs._tree {return false}
-    if lhs.nextSchemaChangeID != rhs.nextSchemaChangeID {return false}
-    if lhs.removedShards != rhs.removedShards {return false}
+    if lhs.firstIndex != rhs.firstIndex {return false}
+    if lhs.olderCount != rhs.olderCount {return false}
+    if lhs.olderRoot != rhs.olderRoot {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -934,7 +1112,7 @@ nonisolated extension Kunlog_Metadata_V1_ImageHeader: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Metadata_V1_ImageTree: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImageTree"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}first_index\0\u{1}count\0\u{1}peaks\0\u{3}latest_time_microseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}first_index\0\u{1}count\0\u{1}peaks\0\u{3}latest_time_microseconds\0\u{3}older_count\0\u{1}bridge\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -946,6 +1124,8 @@ nonisolated extension Kunlog_Metadata_V1_ImageTree: SwiftProtobuf.Message, Swift
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.count) }()
       case 3: try { try decoder.decodeRepeatedBytesField(value: &self.peaks) }()
       case 4: try { try decoder.decodeSingularInt64Field(value: &self.latestTimeMicroseconds) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.olderCount) }()
+      case 6: try { try decoder.decodeRepeatedBytesField(value: &self.bridge) }()
       default: break
       }
     }
@@ -964,6 +1144,12 @@ nonisolated extension Kunlog_Metadata_V1_ImageTree: SwiftProtobuf.Message, Swift
     if self.latestTimeMicroseconds != 0 {
       try visitor.visitSingularInt64Field(value: self.latestTimeMicroseconds, fieldNumber: 4)
     }
+    if self.olderCount != 0 {
+      try visitor.visitSingularUInt64Field(value: self.olderCount, fieldNumber: 5)
+    }
+    if !self.bridge.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.bridge, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -972,6 +1158,8 @@ nonisolated extension Kunlog_Metadata_V1_ImageTree: SwiftProtobuf.Message, Swift
     if lhs.count != rhs.count {return false}
     if lhs.peaks != rhs.peaks {return false}
     if lhs.latestTimeMicroseconds != rhs.latestTimeMicroseconds {return false}
+    if lhs.olderCount != rhs.olderCount {return false}
+    if lhs.bridge != rhs.bridge {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -48,8 +48,8 @@ package nonisolated struct Kunlog_Metadata_V1_Record: Sendable {
   /// Clears the value of `body`. Subsequent reads from it will return its default value.
   package mutating func clearBody() {self._body = nil}
 
-  /// An older version has recorded a password in the body, and the caller is neither a node nor an admin. The body is sent
-  /// without the password, so it does not have `hash`, which is that of the logged bytes.
+  /// An older version has recorded a password in the body, and the caller is neither a node nor an admin; or a verifier, and the
+  /// subscription's filter excludes roles. The body is sent without it, so it does not have `hash`.
   package var isMasked: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -74,6 +74,9 @@ package nonisolated struct Kunlog_Metadata_V1_SealedRecord: Sendable {
   package var body: Data = Data()
 
   package var isMasked: Bool = false
+
+  /// In a search or the chronicle: an older version has kept the record, and this node has no proof of it.
+  package var isUnproved: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -112,6 +115,9 @@ package nonisolated struct Kunlog_Metadata_V1_RecordBody: Sendable {
 
   /// Its hash, 32 bytes; zeros at the first. This makes the log a chain.
   package var previousHash: Data = Data()
+
+  /// Tells a retry from another request with the same id. Since feature level 30; 0 for notes and outcomes of transactions.
+  package var requestDigest: UInt64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -198,7 +204,7 @@ nonisolated extension Kunlog_Metadata_V1_Record: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SealedRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}term\0\u{1}hash\0\u{1}body\0\u{3}is_masked\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}term\0\u{1}hash\0\u{1}body\0\u{3}is_masked\0\u{3}is_unproved\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -211,6 +217,7 @@ nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, Sw
       case 3: try { try decoder.decodeSingularBytesField(value: &self.hash) }()
       case 4: try { try decoder.decodeSingularBytesField(value: &self.body) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.isMasked) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.isUnproved) }()
       default: break
       }
     }
@@ -232,6 +239,9 @@ nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, Sw
     if self.isMasked != false {
       try visitor.visitSingularBoolField(value: self.isMasked, fieldNumber: 5)
     }
+    if self.isUnproved != false {
+      try visitor.visitSingularBoolField(value: self.isUnproved, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -241,6 +251,7 @@ nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, Sw
     if lhs.hash != rhs.hash {return false}
     if lhs.body != rhs.body {return false}
     if lhs.isMasked != rhs.isMasked {return false}
+    if lhs.isUnproved != rhs.isUnproved {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -248,7 +259,7 @@ nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Metadata_V1_RecordBody: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".RecordBody"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_microseconds\0\u{1}principal\0\u{3}request_id\0\u{1}cause\0\u{1}events\0\u{3}previous_index\0\u{3}previous_hash\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_microseconds\0\u{1}principal\0\u{3}request_id\0\u{1}cause\0\u{1}events\0\u{3}previous_index\0\u{3}previous_hash\0\u{3}request_digest\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -263,6 +274,7 @@ nonisolated extension Kunlog_Metadata_V1_RecordBody: SwiftProtobuf.Message, Swif
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.events) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.previousIndex) }()
       case 7: try { try decoder.decodeSingularBytesField(value: &self.previousHash) }()
+      case 8: try { try decoder.decodeSingularUInt64Field(value: &self.requestDigest) }()
       default: break
       }
     }
@@ -294,6 +306,9 @@ nonisolated extension Kunlog_Metadata_V1_RecordBody: SwiftProtobuf.Message, Swif
     if !self.previousHash.isEmpty {
       try visitor.visitSingularBytesField(value: self.previousHash, fieldNumber: 7)
     }
+    if self.requestDigest != 0 {
+      try visitor.visitSingularUInt64Field(value: self.requestDigest, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -305,6 +320,7 @@ nonisolated extension Kunlog_Metadata_V1_RecordBody: SwiftProtobuf.Message, Swif
     if lhs.events != rhs.events {return false}
     if lhs.previousIndex != rhs.previousIndex {return false}
     if lhs.previousHash != rhs.previousHash {return false}
+    if lhs.requestDigest != rhs.requestDigest {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -36,7 +36,7 @@ package nonisolated struct Kunlog_Metadata_V1_AppendRequest: Sendable {
   /// Who asks: a role or a node.
   package var principal: String = String()
 
-  /// Strongly advised: makes a retry safe.
+  /// Strongly advised: makes a retry safe. Refused (08P01) if it has named other preconditions or commands before.
   package var requestID: Kunlog_Metadata_V1_RequestID {
     get {_requestID ?? Kunlog_Metadata_V1_RequestID()}
     set {_requestID = newValue}
@@ -253,7 +253,7 @@ package nonisolated struct Kunlog_Metadata_V1_SubscribeRequest: Sendable {
   package var wantImage: Bool = false
 
   /// Families: cluster, nodes, shards, catalog, roles, placement, notes, transactions, managers, migrations, sagas; empty: all. A record
-  /// is sent whole where one of its events passes. INVALID_ARGUMENT where there is no such family.
+  /// is sent whole where one of its events passes; TabletRouted also passes for placement. INVALID_ARGUMENT for an unknown family.
   package var families: [String] = []
 
   /// Of shard events and of TabletCreated, those of these shards (what ends or empties a tablet always passes); empty: all.
@@ -291,6 +291,10 @@ package nonisolated struct Kunlog_Metadata_V1_SubscribeRequest: Sendable {
 
   /// The shard whose decisions the summaries list; 0: none.
   package var summaryShard: UInt32 = 0
+
+  /// For Kunlog's own nodes and backups: images have the secrets of their seals, and records have them before their bodies.
+  /// Ignored unless the caller is a node or an admin.
+  package var withSecrets: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1190,7 +1194,7 @@ nonisolated extension Kunlog_Metadata_V1_ReadIndexResponse: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SubscribeRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}after_index\0\u{3}allow_image\0\u{3}want_image\0\u{1}families\0\u{1}shards\0\u{3}end_at_present\0\u{3}read_archive\0\u{1}tables\0\u{3}include_partitions\0\u{1}tablets\0\u{3}future_index\0\u{3}maximum_staleness_milliseconds\0\u{3}allow_summaries\0\u{3}summary_shard\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}after_index\0\u{3}allow_image\0\u{3}want_image\0\u{1}families\0\u{1}shards\0\u{3}end_at_present\0\u{3}read_archive\0\u{1}tables\0\u{3}include_partitions\0\u{1}tablets\0\u{3}future_index\0\u{3}maximum_staleness_milliseconds\0\u{3}allow_summaries\0\u{3}summary_shard\0\u{3}with_secrets\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1213,6 +1217,7 @@ nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message
       case 13: try { try decoder.decodeSingularUInt32Field(value: &self.maximumStalenessMilliseconds) }()
       case 14: try { try decoder.decodeSingularBoolField(value: &self.allowSummaries) }()
       case 15: try { try decoder.decodeSingularUInt32Field(value: &self.summaryShard) }()
+      case 16: try { try decoder.decodeSingularBoolField(value: &self.withSecrets) }()
       default: break
       }
     }
@@ -1264,6 +1269,9 @@ nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message
     if self.summaryShard != 0 {
       try visitor.visitSingularUInt32Field(value: self.summaryShard, fieldNumber: 15)
     }
+    if self.withSecrets != false {
+      try visitor.visitSingularBoolField(value: self.withSecrets, fieldNumber: 16)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1283,6 +1291,7 @@ nonisolated extension Kunlog_Metadata_V1_SubscribeRequest: SwiftProtobuf.Message
     if lhs.maximumStalenessMilliseconds != rhs.maximumStalenessMilliseconds {return false}
     if lhs.allowSummaries != rhs.allowSummaries {return false}
     if lhs.summaryShard != rhs.summaryShard {return false}
+    if lhs.withSecrets != rhs.withSecrets {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

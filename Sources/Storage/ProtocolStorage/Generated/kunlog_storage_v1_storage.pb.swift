@@ -2488,6 +2488,12 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._effectiveIndex = newValue}
   }
 
+  /// The lowest of `archived_metadata_indexes` among the backups for which this replica still holds its log; 0: none.
+  package var heldMetadataIndex: UInt64 {
+    get {_storage._heldMetadataIndex}
+    set {_uniqueStorage()._heldMetadataIndex = newValue}
+  }
+
   /// With `usage`: the processor time of the event loop, and that of the process divided by its cores; 0: unknown.
   package var loopMicroseconds: UInt64 {
     get {_storage._loopMicroseconds}
@@ -5869,7 +5875,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{1}scans\0\u{3}wanted_tablet_ids\0\u{3}effective_index\0\u{4}\u{3}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{1}scans\0\u{3}wanted_tablet_ids\0\u{3}effective_index\0\u{3}held_metadata_index\0\u{4}\u{2}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -5895,6 +5901,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _scans: Kunlog_Storage_V1_ScanCounts? = nil
     var _wantedTabletIds: [UInt64] = []
     var _effectiveIndex: UInt64 = 0
+    var _heldMetadataIndex: UInt64 = 0
     var _loopMicroseconds: UInt64 = 0
     var _microsecondsPerCore: UInt64 = 0
     var _mysql: Kunlog_Storage_V1_MySQLServerStatus? = nil
@@ -5931,6 +5938,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _scans = source._scans
       _wantedTabletIds = source._wantedTabletIds
       _effectiveIndex = source._effectiveIndex
+      _heldMetadataIndex = source._heldMetadataIndex
       _loopMicroseconds = source._loopMicroseconds
       _microsecondsPerCore = source._microsecondsPerCore
       _mysql = source._mysql
@@ -5975,6 +5983,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 25: try { try decoder.decodeSingularMessageField(value: &_storage._scans) }()
         case 26: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._wantedTabletIds) }()
         case 27: try { try decoder.decodeSingularUInt64Field(value: &_storage._effectiveIndex) }()
+        case 28: try { try decoder.decodeSingularUInt64Field(value: &_storage._heldMetadataIndex) }()
         case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._loopMicroseconds) }()
         case 31: try { try decoder.decodeSingularUInt64Field(value: &_storage._microsecondsPerCore) }()
         case 40: try { try decoder.decodeSingularMessageField(value: &_storage._mysql) }()
@@ -6059,6 +6068,9 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if _storage._effectiveIndex != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._effectiveIndex, fieldNumber: 27)
       }
+      if _storage._heldMetadataIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._heldMetadataIndex, fieldNumber: 28)
+      }
       if _storage._loopMicroseconds != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._loopMicroseconds, fieldNumber: 30)
       }
@@ -6100,6 +6112,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._scans != rhs_storage._scans {return false}
         if _storage._wantedTabletIds != rhs_storage._wantedTabletIds {return false}
         if _storage._effectiveIndex != rhs_storage._effectiveIndex {return false}
+        if _storage._heldMetadataIndex != rhs_storage._heldMetadataIndex {return false}
         if _storage._loopMicroseconds != rhs_storage._loopMicroseconds {return false}
         if _storage._microsecondsPerCore != rhs_storage._microsecondsPerCore {return false}
         if _storage._mysql != rhs_storage._mysql {return false}

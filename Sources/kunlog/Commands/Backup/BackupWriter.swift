@@ -133,7 +133,7 @@ final class BackupWriter {
   private func records(after first: UInt64, through end: UInt64) async throws -> BackupStep.Log {
     let copy = LogCopy(repository, continuing: .with { $0.through = first })
     var last = first
-    try await LogHistory.readLogged(client, tls: tls, from: first + 1, isQuiet: true) { record in
+    try await LogHistory.readLogged(client, tls: tls, from: first + 1) { record in
       guard record.previousIndex == last, record.index <= end else { return false }
       // A lost quorum ends a history: what was archived before may not be part of the one that follows.
       for case .noteRecorded(topic: QuorumRecovery.topic, _) in record.events { return false }

@@ -84,6 +84,8 @@ struct BenchAppend: Sendable {
   var events = 1
   /// Uses one stream for all appends, instead of one call each (Kunlog only).
   var isStreamed = false
+  /// Reserves a value of this sequence instead of recording notes (Kunlog only).
+  var sequence: UInt32?
   /// nil: no timeout. Not for streamed ones.
   var timeoutMilliseconds: Int?
 }

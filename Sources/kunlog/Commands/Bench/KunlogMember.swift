@@ -47,9 +47,10 @@ final class KunlogMember: BenchMember {
     let position = append.writer / Self.writersPerClient
     while clients.count <= position { clients.append("\(run)-\(clients.count)") }
     let content = BenchValue.data(append.valueBytes, lastSequence).withUnsafeBytes { [UInt8]($0) }
+    let command = append.sequence.map { Command.reserveSequence(ObjectID(rawValue: $0), count: 1) }
     let request = AppendRequest(
       principal: "bench", requestID: RequestID(client: clients[position], sequence: lastSequence),
-      commands: Array(repeating: .recordNote(topic: "bench", content: content), count: append.events))
+      commands: Array(repeating: command ?? .recordNote(topic: "bench", content: content), count: append.events))
     return AppendMessage(request, clusterID: nil, omitsEvents: true)
   }
 

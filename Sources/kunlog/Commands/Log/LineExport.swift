@@ -71,8 +71,8 @@ final class LineExport: ExportTarget {
     return nil
   }
 
-  func add(_ record: Record) throws {
-    buffer += Array(RecordJSON.text(record).utf8)
+  func add(_ record: Record, body: [UInt8]?) throws {
+    buffer += Array(RecordJSON.text(record, body: body).utf8)
     buffer.append(10)
     if buffer.count >= Self.bufferBytes { try flush() }
   }

@@ -18,7 +18,7 @@ struct LogAt: AsyncParsableCommand {
         kunlog log at --index 1200 --path /transactions/open
       """)
 
-  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: HistoryOptions
 
   @Option(name: .long, help: "Show the metadata as it was just after the log record with this number.")
   var index: UInt64?
@@ -71,9 +71,9 @@ struct LogAt: AsyncParsableCommand {
   @LoopActor
   func run() async throws {
     let moment: Moment = try index.map { .index($0) } ?? .time(Moment.time(time) ?? 0)
-    let client = try await cluster.connect(principal: "operator")
-    defer { client.stop() }
-    let past = try await PastImage.read(client, cluster, at: moment)
+    let source = try await options.open()
+    defer { source.close() }
+    let past = try await source.image(at: moment)
     if let path { return try MetaImage.show(path, of: past.image, json: json) }
     let report = ImageReport(past, listing: try kinds(), isAll: isAll)
     StandardStream.output.write((json ? JSONOutput.text(report) : report.text) + "\n")

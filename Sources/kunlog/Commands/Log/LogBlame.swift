@@ -19,7 +19,7 @@ struct LogBlame: AsyncParsableCommand {
       To add the reason for a change, run kunlog log note --about N TEXT, where N is the change's record number.
       """)
 
-  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: HistoryOptions
 
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
@@ -38,12 +38,7 @@ struct LogBlame: AsyncParsableCommand {
   @LoopActor
   func run() async throws {
     let reference = try reference()
-    let history: ObjectHistory
-    let client = try cluster.client(principal: "operator")
-    defer { client.stop() }
-    do { history = try await client.history(of: reference) } catch is MetadataError {
-      history = try await readWhole(reference)
-    }
+    let history = try await history(of: reference)
     LogHistory.warn(ofPasswordsIn: history.found.filter(\.holdsPassword).map(\.record.index))
     let lives = history.lives
     guard !lives.isEmpty else {
@@ -52,16 +47,25 @@ struct LogBlame: AsyncParsableCommand {
     StandardStream.output.write((json ? BlameReport.json(reference, lives) : BlameReport.text(reference, lives)) + "\n")
   }
 
+  @LoopActor
+  private func history(of reference: ObjectReference) async throws -> ObjectHistory {
+    if let export = try options.export() { return ObjectHistory(of: reference, in: export.records) }
+    if options.head != nil { try await options.open().close() }
+    let client = try options.cluster.client(principal: "operator")
+    defer { client.stop() }
+    do { return try await client.history(of: reference) } catch let error as MetadataError {
+      return try await readWhole(reference, after: error)
+    }
+  }
+
   /// For meta nodes of a version without searches.
   @LoopActor
-  private func readWhole(_ reference: ObjectReference) async throws -> ObjectHistory {
-    let client = try await cluster.connect(principal: "operator")
+  private func readWhole(_ reference: ObjectReference, after error: MetadataError) async throws -> ObjectHistory {
+    let client = try await options.cluster.connect(principal: "operator")
     defer { client.stop() }
-    var records = try await client.chronicle()
-    try await LogHistory.readLogged(
-      client, tls: try cluster.tls(), from: records.last.map { $0.index + 1 },
-      isQuiet: records.first?.previousIndex == 0
-    ) { record in
+    guard client.image.featureLevel < FeatureLevel.audits else { throw error }
+    var records: [Record] = []
+    try await LogHistory.readWithChronicle(client, tls: try options.cluster.tls(), from: nil) { record in
       if !record.isOnlyOutcomes { records.append(record) }
       return true
     }

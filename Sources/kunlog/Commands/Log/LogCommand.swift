@@ -13,5 +13,6 @@ struct LogCommand: AsyncParsableCommand {
     subcommands: [
       LogShow.self, LogTail.self, LogBlame.self, LogAt.self, LogDiff.self, LogSchema.self, LogExport.self, LogNote.self,
       LogHeadCommand.self, LogProve.self, LogVerify.self, LogReplayCommand.self, LogStatusCommand.self,
+      LogKey.self, LogRestart.self,
     ])
 }

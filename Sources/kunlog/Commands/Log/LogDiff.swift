@@ -13,7 +13,7 @@ struct LogDiff: AsyncParsableCommand {
     abstract: "Show what differs in the metadata between two moments: objects added, removed, changed.",
     discussion: "A moment is the number (index) of a metadata log record, or a time: \(AuditTime.help).")
 
-  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: HistoryOptions
 
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
@@ -26,14 +26,12 @@ struct LogDiff: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let client = try await cluster.connect(principal: "operator")
-    defer { client.stop() }
-    let before = try await PastImage.read(client, cluster, at: from).image
-    var after = client.image
-    if let to { after = try await PastImage.read(client, cluster, at: to).image }
+    let source = try await options.open()
+    defer { source.close() }
+    let (before, after) = (try await source.image(at: from).image, try await source.image(at: to).image)
     var diff = ImageDiff(from: before, to: after)
     var statements: [ImageDiff.StatedChange] = []
-    try await LogHistory.read(client, tls: try cluster.tls(), from: before.index + 1, isQuiet: true) { record in
+    try await source.read(from: before.index + 1, isQuiet: true) { record in
       guard record.index <= after.index else { return false }
       for statement in record.statements {
         statements.append(

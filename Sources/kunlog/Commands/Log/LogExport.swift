@@ -3,15 +3,17 @@ import CommandSupport
 import EventLoop
 import Metadata
 import MetadataClient
+import MetadataWire
+import ProtocolMetadata
 import Reports
 
 /// `kunlog log export`: exports the history as SQL tables or as lines of JSON.
 struct LogExport: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "export", abstract: "Export the metadata log to an SQLite database or a file of JSON lines.",
+    commandName: "export", abstract: "Export the metadata log: as a signed file, an SQLite database or JSON lines.",
     discussion: """
-      If the file already holds an export of this log, only newer records are appended. docs/guides/audit.md has \
-      example queries.
+      With only a FILE, it writes all permanent records and a signed head. The other log commands read that file \
+      offline, as --data FILE. With --sqlite or --jsonl, only newer records are appended to an earlier export.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -30,11 +32,16 @@ struct LogExport: AsyncParsableCommand {
   @Option(name: .long, help: "The number (index) of the last record to include (default: the newest record).")
   var to: UInt64?
 
-  @Argument(help: "The file for --jsonl.")
+  @Argument(help: "The signed file, or the file for --jsonl.")
   var file: String?
 
+  private var isSigned: Bool { !jsonl && sqlite == nil && file != nil }
+
   func validate() throws {
-    guard jsonl != (sqlite != nil) else { throw ValidationError("Specify either --sqlite FILE or --jsonl [FILE].") }
+    guard jsonl != (sqlite != nil) || isSigned else {
+      throw ValidationError("Specify either --sqlite FILE or --jsonl [FILE], or only a FILE for a signed export.")
+    }
+    guard to == nil || !isSigned else { throw ValidationError("A signed export ends with the newest record: omit --to.") }
     guard sqlite == nil || file == nil else {
       throw ValidationError("--sqlite already names the file: omit '\(file!)'.")
     }
@@ -45,6 +52,7 @@ struct LogExport: AsyncParsableCommand {
   func run() async throws {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
+    if isSigned, let file { return try await writeSigned(to: file, client) }
     let image = client.image
     if let to { try Moment.index(to).check(present: image.index) }
     let end = to ?? image.index
@@ -58,19 +66,21 @@ struct LogExport: AsyncParsableCommand {
     let progress = ProgressBar("records")
     let start = Loop.now
     var (records, events, reached) = (0, 0, last?.index ?? 0)
+    var isContinued = false
     do {
-      try await LogHistory.read(client, tls: try cluster.tls(), from: last?.index) { record in
+      try await LogHistory.readBoth(client, tls: try cluster.tls(), from: last?.index) { record, logged in
         if let last, record.index <= last.index {
           guard record.index == last.index, "\(record.hash)" == last.hash else {
             throw foreign(path!, "record \(record.index) differs")
           }
+          isContinued = true
           return true
         }
-        if let last, records == 0, record.previousIndex != last.index || "\(record.previousHash)" != last.hash {
+        if let last, records == 0, !isContinued, record.previousIndex != last.index || "\(record.previousHash)" != last.hash {
           throw foreign(path!, "the log continues record \(record.previousIndex), the file ends with \(last.index)")
         }
         guard record.index <= end else { return false }
-        try target.add(record)
+        try target.add(record, body: logged.holdsPassword ? nil : try RecordBody(logged).encoded())
         (records, events, reached) = (records + 1, events + record.events.count, record.index)
         if path != nil, end > last?.index ?? 0 {
           let begin = last?.index ?? 0
@@ -91,6 +101,15 @@ struct LogExport: AsyncParsableCommand {
       "\(records) records with \(events) events in \(seconds) s: \(path) reaches index \(reached)\n")
   }
 
+  @LoopActor
+  private func writeSigned(to path: String, _ client: MetadataClient) async throws {
+    guard !FileSystem.exists(path) else { throw CommandFailure(description: "\(path) exists. Name a new file.") }
+    try FileSystem.atomicReplace(path, try HistoryExport.bytes(of: try await client.chronicleParts(.with { $0.isExport = true })))
+    let export = try HistoryExport(path: path)
+    LogHistory.warn(ofPasswordsIn: export.records.filter(\.holdsPassword).map(\.index))
+    print("\(export.records.count) permanent records: \(path) reaches index \(export.head.head.recordIndex)")
+  }
+
   private func foreign(_ path: String, _ reason: String) -> CommandFailure {
     CommandFailure(
       description: "\(path) is the export of another log (\(reason)): of another cluster, or of this one before it was "
@@ -103,7 +122,8 @@ struct LogExport: AsyncParsableCommand {
 protocol ExportTarget: AnyObject {
   /// The last record from an earlier export; nil for a new file.
   var last: (index: UInt64, hash: String)? { get }
-  func add(_ record: Record) throws
+  /// - Parameter body: the bytes from which its hash follows; nil if they hold a password.
+  func add(_ record: Record, body: [UInt8]?) throws
   /// Makes everything durable.
   func finish() throws
   /// Keeps the complete records after an error.

@@ -1,7 +1,7 @@
 import ArgumentParser
+import BinaryCoding
 import CommandSupport
 import EventLoop
-import FoundationEssentials
 import Metadata
 import MetadataClient
 import SQLTypes
@@ -11,7 +11,7 @@ struct LogHeadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "head",
     abstract: """
-      Print the metadata log's head: a hash of all records so far, which an auditor can save to detect tampering.
+      Print the metadata log's head: a signed hash of all records so far, which an auditor can save to detect tampering.
       """,
     discussion: """
       Later, 'kunlog log prove' can prove that a record was in the log when this hash was saved, or that the log has \
@@ -30,8 +30,9 @@ struct LogHeadCommand: AsyncParsableCommand {
   func run() async throws {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
-    let head = try await client.head(count: count)
-    StandardStream.output.write(json ? HeadFile(head).json + "\n" : Self.text(head))
+    let signed = try await client.signedHead(count: count)
+    let key = signed.checkpoint.isEmpty ? "" : "signed by   \(Base64.encode(signed.publicKey))\n"
+    StandardStream.output.write(json ? HeadFile(signed).json + "\n" : Self.text(signed.head) + key)
   }
 
   static func text(_ head: LogHead) -> String {
@@ -44,50 +45,4 @@ struct LogHeadCommand: AsyncParsableCommand {
 
     """
   }
-}
-
-/// A head as JSON.
-struct HeadFile: Codable, Equatable {
-  var clusterID: String
-  var count: UInt64
-  var recordIndex: UInt64
-  var chainHash: String
-  var root: String
-  var firstIndex: UInt64
-
-  enum CodingKeys: String, CodingKey {
-    case clusterID = "cluster_id"
-    case count
-    case recordIndex = "record_index"
-    case chainHash = "chain_hash"
-    case root
-    case firstIndex = "first_index"
-  }
-
-  init(_ head: LogHead) {
-    clusterID = ByteaText.hexadecimal(head.clusterID.rawValue)
-    count = head.count
-    recordIndex = head.recordIndex
-    chainHash = head.chainHash.description
-    root = head.root.description
-    firstIndex = head.firstIndex
-  }
-
-  /// Whether both stand for the same records. A restored cluster has another id and continues the log.
-  func hasRecords(of head: LogHead) -> Bool {
-    var other = HeadFile(head)
-    other.clusterID = clusterID
-    return self == other
-  }
-
-  /// Reads a file written by `kunlog log head --json`.
-  static func read(_ path: String) throws -> HeadFile {
-    do {
-      return try JSONDecoder().decode(HeadFile.self, from: Data(try FileSystem.read(path)))
-    } catch let error as FileError {
-      throw ValidationError("\(error)")
-    } catch { throw ValidationError("\(path) is not a head as written by 'kunlog log head --json'.") }
-  }
-
-  var json: String { JSONOutput.text(self) }
 }

@@ -44,24 +44,51 @@ enum LogHistory {
       + ". The log cannot be altered: change the password of each user that the statement there names"
   }
 
-  /// Like `readLogged`, for displays and exports.
+  /// Like `readWithChronicle`, for displays.
   @LoopActor
   static func read(
     _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
     _ body: @LoopActor (Record) throws -> Bool
   ) async throws {
+    try await readBoth(client, tls: tls, from: from, isQuiet: isQuiet) { shown, _ in try body(shown) }
+  }
+
+  /// The same with each record as it is logged, for exports.
+  @LoopActor
+  static func readBoth(
+    _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
+    _ body: @LoopActor (_ shown: Record, _ logged: Record) throws -> Bool
+  ) async throws {
     let display = Display()
-    try await readLogged(client, tls: tls, from: from, isQuiet: isQuiet) { try body(await display.shown($0, client)) }
+    try await readWithChronicle(client, tls: tls, from: from, isQuiet: isQuiet) { try body(await display.shown($0, client), $0) }
+  }
+
+  /// Like `readLogged`, but it begins with the permanent records among those that are pruned.
+  @LoopActor
+  static func readWithChronicle(
+    _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
+    _ body: @LoopActor (Record) async throws -> Bool
+  ) async throws {
+    var start: UInt64? = max(1, from ?? 1) - 1
+    try await readLogged(client, tls: tls, from: from) { record in
+      if let after = start.take(), record.previousIndex > after {
+        let kept = try await client.chronicle(after: after, through: record.previousIndex)
+        if !isQuiet {
+          StandardStream.error.write(
+            "records up to \(record.previousIndex) are not kept any more\(kept.isEmpty ? "" : ", except the permanent ones")\n")
+        }
+        for old in kept where try await !body(old) { return false }
+      }
+      return try await body(record)
+    }
   }
 
   /// Passes the records from an index on (nil: from the oldest) to the closure, until it returns false or the present
-  /// is reached. Checks each record against the hash chain. Prints a warning if requested records are no longer kept.
+  /// is reached. Checks each record against the hash chain.
   /// - Throws: if the chain is broken.
-  /// - Parameter isQuiet: omits that warning.
   @LoopActor
   static func readLogged(
-    _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
-    _ body: @LoopActor (Record) async throws -> Bool
+    _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, _ body: @LoopActor (Record) async throws -> Bool
   ) async throws {
     // Future records are not part of the history; a meta node would wait for them.
     if let from, from > client.image.index { return }
@@ -79,9 +106,6 @@ enum LogHistory {
       switch message {
       case .bookmark, .heartbeat, .summary, .image: break
       case .record(let record):
-        if previous == nil, record.previousIndex > request.afterIndex, !isQuiet {
-          StandardStream.error.write("records up to \(record.previousIndex) are not kept any more\n")
-        }
         if let previous, record.previousHash != previous.hash || record.previousIndex != previous.index {
           throw LogDamaged(
             description: "The log's chain is broken between records \(previous.index) and \(record.index).")

@@ -48,33 +48,46 @@ struct LogProve: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     let wanted = try head.map(HeadFile.read)
+    let earlier = try from.map(HeadFile.read)
+    do { try await prove(client, earlier, wanted, isPermanent: false) } catch let error as MetadataError {
+      // Routine records between the heads are pruned.
+      guard case .compacted = error, client.image.permanent.firstIndex > 0,
+        [earlier, wanted].allSatisfy({ $0 == nil || $0?.permanentCount != nil })
+      else { throw error }
+      let head = if let wanted { wanted } else { HeadFile(try await client.signedHead()) }
+      try await prove(client, earlier, head, isPermanent: true)
+    }
+  }
+
+  /// The file repeats the given heads, because one from before a restore names the cluster of that time.
+  @LoopActor
+  private func prove(_ client: MetadataClient, _ earlier: HeadFile?, _ wanted: HeadFile?, isPermanent: Bool) async throws {
+    func count(_ head: HeadFile?) -> UInt64? { isPermanent ? head?.permanentCount : head?.count }
     if let index {
-      let proof = try await client.proof(of: index, count: wanted?.count)
-      try Self.check(wanted, is: proof.head)
+      let proof = try await client.proof(of: index, count: count(wanted), isPermanent: isPermanent)
+      try Self.check(wanted, is: proof.head, isPermanent)
       if proof.record.holdsPassword {
         StandardStream.error.write("warning: \(LogHistory.passwordAdvice([index])). The proof contains it.\n")
       }
-      // A head from before a restore names the cluster of that time.
       var file = RecordProofFile(proof)
-      file.head = wanted ?? file.head
+      (file.head, file.tree) = (wanted ?? file.head, isPermanent ? "permanent" : nil)
       StandardStream.output.write(JSONOutput.text(file) + "\n")
-    } else if let from {
-      let earlier = try HeadFile.read(from)
-      let proof = try await client.consistency(from: earlier.count, to: wanted?.count)
-      try Self.check(earlier, is: proof.first)
-      try Self.check(wanted, is: proof.second)
+    } else if let earlier {
+      let proof = try await client.consistency(from: count(earlier) ?? 0, to: count(wanted), isPermanent: isPermanent)
+      try Self.check(earlier, is: proof.first, isPermanent)
+      try Self.check(wanted, is: proof.second, isPermanent)
       var file = ConsistencyProofFile(proof)
-      (file.first, file.second) = (earlier, wanted ?? file.second)
+      (file.first, file.second, file.tree) = (earlier, wanted ?? file.second, isPermanent ? "permanent" : nil)
       StandardStream.output.write(JSONOutput.text(file) + "\n")
     }
   }
 
-  private static func check(_ wanted: HeadFile?, is head: LogHead) throws {
-    guard let wanted, !wanted.hasRecords(of: head) else { return }
+  private static func check(_ wanted: HeadFile?, is head: LogHead, _ isPermanent: Bool) throws {
+    guard let wanted, !(isPermanent ? wanted.hasPermanentRecords(of: head) : wanted.hasRecords(of: head)) else { return }
     throw LogDamaged(
       description: """
-        The cluster's log does not match the given head: with \(wanted.count) records its root is \(head.root), \
-        the head says \(wanted.root). Either it belongs to another cluster, or the history was changed.
+        The cluster's log does not match the given head: with \(head.count) records its root is \(head.root), \
+        the head says \(isPermanent ? wanted.permanentRoot ?? "" : wanted.root). Either it belongs to another cluster, or the history was changed.
         """)
   }
 }
@@ -92,6 +105,8 @@ struct RecordProofFile: Codable {
   var record: SealedRecord
   var leaf: UInt64
   var path: [String]
+  /// `permanent` if the path is in that tree.
+  var tree: String?
 
   init(_ proof: RecordProof) {
     head = HeadFile(proof.head)
@@ -107,6 +122,8 @@ struct ConsistencyProofFile: Codable {
   var first: HeadFile
   var second: HeadFile
   var path: [String]
+  /// `permanent` if the path is in that tree.
+  var tree: String?
 
   init(_ proof: ConsistencyProof) {
     first = HeadFile(proof.first)

@@ -14,10 +14,11 @@ struct LogReplayCommand: AsyncParsableCommand {
     discussion: """
       The command reads all records from a meta node, including archived ones, checks their hash chain, and \
       applies them in order. It writes the result as a snapshot file. The exit status is 1 if the result differs \
-      from the meta node's state.
+      from the meta node's state. If routine records are pruned, it compares only the definitions. With an export as \
+      --data, it compares nothing.
       """)
 
-  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: HistoryOptions
 
   @Option(name: .long, help: "Directory for the snapshot file, which is named <index>.snapshot.")
   var into: String
@@ -27,37 +28,15 @@ struct LogReplayCommand: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let client = try await cluster.connect(principal: "operator")
-    defer { client.stop() }
-    let live = client.image
-    let bar = ProgressBar("records")
-    var image = Image()
-    var count = 0
-    var failure: String?
-    try await LogHistory.readLogged(client, tls: try cluster.tls(), from: nil, isQuiet: true) { record in
-      guard record.index <= live.index else { return false }
-      guard record.continues(image) else {
-        failure =
-          count == 0
-          ? "The archives do not reach back to the first record: the oldest one kept is \(record.index). To keep all, use "
-            + "kunlog meta --archive-mb all, on at least one meta node."
-          : "Record \(record.index) does not continue record \(image.index)."
-        return false
-      }
-      image.apply(record)
-      count += 1
-      bar.update(fraction: Double(record.index) / Double(max(1, live.index)), count: count)
-      return true
-    }
-    bar.finish()
-    if let failure { throw CommandFailure(description: failure) }
+    let source = try await options.open()
+    defer { source.close() }
+    let (image, count, difference) = try await replay(source)
     let path = into + "/\(image.index).snapshot"
     do {
       try FileSystem.createDirectory(into)
       var writer = ImageSnapshot.Writer(image)
       try FileSystem.write(path, syncedEveryBytes: 1 << 20) { try writer.next() }
     } catch { throw CommandFailure(description: "\(error)") }
-    let difference = ImageDifference.text(image, live)
     if json {
       StandardStream.output.write(
         JSONOutput.text(
@@ -65,10 +44,39 @@ struct LogReplayCommand: AsyncParsableCommand {
           + "\n")
     } else {
       StandardStream.output.write("\(count) records, to \(image.index), in \(path)\n")
+      guard case .cluster = source else { return }
       StandardStream.output.write(
         difference.map { "It is NOT the state that the meta nodes have: \($0)\n" } ?? "It equals the live state.\n")
     }
     if difference != nil { throw ExitCode(1) }
+  }
+
+  @LoopActor
+  private func replay(_ source: HistorySource) async throws -> (image: Image, count: Int, difference: String?) {
+    guard case .cluster(let client, let cluster) = source else {
+      var count = 0
+      try await source.read(from: nil) { _ in
+        count += 1
+        return true
+      }
+      return (try await source.image(at: nil).image, count, nil)
+    }
+    let (live, bar) = (client.image, ProgressBar("records"))
+    defer { bar.finish() }
+    var (image, count, isWhole) = (Image(), 0, true)
+    try await LogHistory.readWithChronicle(client, tls: try cluster.tls(), from: nil, isQuiet: true) { record in
+      guard record.index <= live.index else { return false }
+      isWhole = isWhole && record.continues(image)
+      guard isWhole || count > 0 else {
+        throw CommandFailure(
+          description: "The archives do not reach back to the first record: the oldest one kept is \(record.index).")
+      }
+      if isWhole { image.apply(record) } else { image.applyPermanent(record) }
+      count += 1
+      bar.update(fraction: Double(record.index) / Double(max(1, live.index)), count: count)
+      return true
+    }
+    return (image, count, isWhole ? ImageDifference.text(image, live) : ImageDifference.textOfDefinitions(image, live))
   }
 
   private struct Report: Encodable {

@@ -15,7 +15,7 @@ struct LogSchema: AsyncParsableCommand {
       passwords and current values of sequences. docs/guides/audit.md lists further limits.
       """)
 
-  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: HistoryOptions
   @OptionGroup var moment: MomentOptions
 
   @Option(name: .long, help: "The database.")
@@ -34,9 +34,9 @@ struct LogSchema: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let client = try await cluster.connect(principal: "operator")
-    defer { client.stop() }
-    let image = try await moment.image(client, cluster)
+    let source = try await options.open()
+    defer { source.close() }
+    let image = try await source.image(at: moment.at).image
     let script = try all ? clusterScript(image) : databaseScript(image)
     StandardStream.output.write("-- The definitions at index \(image.index) of the metadata log.\n\n" + script)
   }

@@ -12,7 +12,7 @@ struct LogShow: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "show", abstract: "Print the records of the metadata log, oldest first.")
 
-  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: HistoryOptions
 
   @OptionGroup var filter: LogFilter
 
@@ -48,15 +48,16 @@ struct LogShow: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let client = try await cluster.connect(principal: "operator")
-    defer { client.stop() }
-    if let from { try Moment.index(from).check(present: client.image.index) }
-    var names = ObjectNames(client.image)
-    var selection = try filter.selection(client.image)
+    let source = try await options.open()
+    defer { source.close() }
+    if let from { try Moment.index(from).check(present: source.lastIndex) }
+    let image = source.names
+    var names = ObjectNames(image)
+    var selection = try filter.selection(image)
     var printer = RecordPrinter(json: json)
     var kept: [Record] = []
-    var last = client.image.index
-    try await LogHistory.read(client, tls: try cluster.tls(), from: filter.needsHistory ? nil : from) { record in
+    var last = source.lastIndex
+    try await source.read(from: filter.needsHistory ? nil : from) { record in
       if let to, record.index > to { return false }
       last = max(last, record.index)
       names.learn(record)
@@ -71,7 +72,7 @@ struct LogShow: AsyncParsableCommand {
       return true
     }
     for record in kept.reversed().prefix(limit ?? .max) { printer.show(record, names) }
-    if follow, printer.count < limit ?? .max {
+    if follow, case .cluster(let client, _) = source, printer.count < limit ?? .max {
       return try await LogHistory.follow(client, after: last) { record in
         names.learn(record)
         if let record = selection.take(record) { printer.show(record, names) }

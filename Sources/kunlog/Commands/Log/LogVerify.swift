@@ -1,4 +1,5 @@
 import ArgumentParser
+import BinaryCoding
 import CommandSupport
 import Deployment
 import EventLoop
@@ -15,27 +16,31 @@ struct LogVerify: AsyncParsableCommand {
     commandName: "verify", abstract: "Check every byte of the log, its snapshots and its archive, on every meta node.",
     discussion: """
       In a running cluster, each meta node checks its own files, and the command compares the results. If the \
-      cluster is stopped, or --data is a meta node's own directory, the command reads the files directly. The exit \
+      cluster is stopped, or --data is a meta node's own directory, the command reads the files directly. It also \
+      verifies an export that --data names. The exit \
       status is 1 if any check fails.
       """)
 
-  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: HistoryOptions
 
   @Option(name: .long, help: "The archive folder of a stopped node, if it is outside the data directory.")
   var archive: String?
-
-  @Option(
-    name: .long,
-    help: "File with a hash saved from 'kunlog log head --json': check that the log still matches that hash.")
-  var head: String?
 
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
   @LoopActor
   func run() async throws {
-    let wanted = try head.map(HeadFile.read)
+    let cluster = options.cluster
     var report = VerifyReport()
+    do {
+      if let export = try options.export() { return show(export) }
+    } catch let error as LogDamaged where json {
+      report.problems = [error.description]
+      print(JSONOutput.text(report))
+      throw ExitCode(1)
+    }
+    let wanted = try options.head.map(HeadFile.read)
     if let data = cluster.data, cluster.endpoints == nil, let stopped = try StoppedLogs.directories(data) {
       report.nodes = try await verifyStopped(stopped)
       report.compareStopped()
@@ -47,6 +52,18 @@ struct LogVerify: AsyncParsableCommand {
     if !passwords.isEmpty { report.remarks.append(LogHistory.passwordAdvice(passwords)) }
     StandardStream.output.write(json ? JSONOutput.text(report) + "\n" : report.text)
     if !report.isGood { throw ExitCode(1) }
+  }
+
+  private func show(_ export: HistoryExport) {
+    var report = VerifyReport()
+    report.remarks = [
+      "\(export.records.count) permanent records up to \(export.head.head.recordIndex), signed by \(Base64.encode(export.head.publicKey))"
+    ]
+    if case let unproved = export.records.count(where: \.isUnproved), unproved > 0 {
+      report.remarks.append("an older version has kept \(unproved) of them without a proof")
+    }
+    if options.head == nil { report.remarks.append("without --head, nothing shows that this key is the cluster's") }
+    StandardStream.output.write(json ? JSONOutput.text(report) + "\n" : report.text + "The export is intact.\n")
   }
 
   // MARK: - Stopped
@@ -93,21 +110,13 @@ struct LogVerify: AsyncParsableCommand {
 
   @LoopActor
   private func verifyRunning(_ report: inout VerifyReport, _ wanted: HeadFile?) async throws {
-    let client = try await cluster.connect(principal: "operator")
+    let client = try await options.cluster.connect(principal: "operator")
     defer { client.stop() }
     let through = try await client.catchUp()
-    if let wanted {
-      do throws(MetadataError) {
-        let found = try await client.head(count: wanted.count)
-        if !wanted.hasRecords(of: found) {
-          report.problems.append(
-            "the log does not match the given head: with \(wanted.count) records its root is \(found.root), the "
-              + "head says \(wanted.root)")
-        } else if HeadFile(found) != wanted {
-          report.remarks.append(
-            "the head names cluster \(wanted.clusterID); this cluster continues its log, as it does after a restore")
-        }
-      } catch { report.problems.append("cannot check the given head: \(error)") }
+    if let problem = await wanted?.difference(from: client) {
+      report.problems.append(problem)
+    } else if let wanted, wanted.clusterID != client.image.clusterID?.hexadecimal {
+      report.remarks.append("the head names cluster \(wanted.clusterID); this cluster continues its log, as it does after a restore")
     }
     let members = client.image.nodes.values.filter { $0.role == .meta }.sorted { $0.id < $1.id }
     var endpoints = members.map { (name: $0.name, endpoint: MetadataEndpoint(host: $0.host, port: $0.port)) }

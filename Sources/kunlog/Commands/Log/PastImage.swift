@@ -18,13 +18,13 @@ struct PastImage: Sendable {
   static func read(_ client: MetadataClient, _ cluster: ClusterOptions, at moment: Moment) async throws -> PastImage {
     try moment.check(present: client.image.index)
     let image: Image
-    do throws(MetadataError) { image = try await client.image(at: moment.history).masked } catch {
+    do throws(MetadataError) { image = try await read(client, at: moment.history).masked } catch {
       throw CommandFailure(description: "Cannot read the metadata of that moment: \(error).")
     }
     let tls = try cluster.tls()
     guard image.index > 0 else {
       var first = "The log has no records yet."
-      try await LogHistory.readLogged(client, tls: tls, from: nil, isQuiet: true) { record in
+      try await LogHistory.readWithChronicle(client, tls: tls, from: nil, isQuiet: true) { record in
         first =
           "The log begins at index \(record.index), at \(AuditTime.text(record.timeMicroseconds)): nothing was before."
         return false
@@ -32,11 +32,21 @@ struct PastImage: Sendable {
       throw CommandFailure(description: first)
     }
     var time: Int64?
-    try await LogHistory.readLogged(client, tls: tls, from: image.index, isQuiet: true) { record in
+    try await LogHistory.readWithChronicle(client, tls: tls, from: image.index, isQuiet: true) { record in
       if record.index == image.index { time = record.timeMicroseconds }
       return false
     }
     return PastImage(image: image, timeMicroseconds: time)
+  }
+
+  @LoopActor
+  private static func read(_ client: MetadataClient, at moment: HistoryMoment) async throws(MetadataError) -> Image {
+    do throws(MetadataError) { return try await client.image(at: moment) } catch {
+      guard case .compacted = error else { throw error }
+    }
+    let image = try await client.image(at: moment, allowsPruned: true)
+    StandardStream.error.write("note: the routine records of that time are pruned, so sequences and transactions may differ\n")
+    return image
   }
 }
 

@@ -1,3 +1,4 @@
+import BinaryCoding
 import CommandSupport
 import Metadata
 import MetadataAudit
@@ -5,7 +6,10 @@ import MetadataWire
 
 /// Formats a record as one line of JSON. Events use the protocol's JSON (event.proto).
 enum RecordJSON {
-  static func text(_ record: Record) -> String {
+  static func text(_ record: Record) -> String { text(record, body: nil) }
+
+  /// - Parameter body: the bytes from which the record's hash follows.
+  static func text(_ record: Record, body: [UInt8]?) -> String {
     var fields = [
       "\"index\":\(record.index)", "\"term\":\(record.term)",
       "\"time\":\(quoted(RecordTime.text(record.timeMicroseconds)))",
@@ -19,6 +23,8 @@ enum RecordJSON {
       (try? event.json()) ?? "{\"kind\":\"\(event.kind)\"}"
     }
     fields.append("\"events\":[\(events.joined(separator: ","))]")
+    if record.isUnproved { fields.append("\"is_unproved\":true") }
+    if let body { fields.append("\"body\":\"\(Base64.encode(body))\"") }
     fields.append("\"previous_index\":\(record.previousIndex)")
     fields.append("\"previous_hash\":\"\(record.previousHash)\"")
     fields.append("\"hash\":\"\(record.hash)\"")

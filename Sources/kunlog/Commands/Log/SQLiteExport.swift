@@ -41,7 +41,7 @@ final class SQLiteExport: ExportTarget {
     } catch {
       throw CommandFailure(description: "\(path) cannot be used as an SQLite database: \(error.message).")
     }
-    // It contains password verifiers.
+    // Older records contain password verifiers.
     if isNew { chmod(path, 0o600) }
     for schema in image.schemas.values { schemaNames[schema.id] = schema.name }
     var events = SnapshotEvents(image)
@@ -81,6 +81,9 @@ final class SQLiteExport: ExportTarget {
           "\(path) is the export of cluster \(try value("cluster_name")) (\(try value("cluster_id"))), this is "
           + "\(clusterName) (\(clusterID)). Choose another file.")
     }
+    if try database.query("SELECT 1 FROM pragma_table_info('records') WHERE name = 'body'").isEmpty {
+      try database.execute("ALTER TABLE records ADD COLUMN body BLOB")
+    }
     if let row = try database.query("SELECT record, hash FROM records ORDER BY record DESC LIMIT 1").first,
       case .integer(let index) = row[0], case .text(let hash) = row[1]
     {
@@ -95,21 +98,21 @@ final class SQLiteExport: ExportTarget {
     }
   }
 
-  func add(_ record: Record) throws {
+  func add(_ record: Record, body: [UInt8]?) throws {
     if !isInTransaction {
       try database.execute("BEGIN IMMEDIATE")
       isInTransaction = true
     }
     let index = Int64(record.index)
     try database.run(
-      "INSERT INTO records VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "INSERT INTO records VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       [
         .integer(index), .integer(Int64(record.term)), .text(AuditTime.text(record.timeMicroseconds)),
         .integer(record.timeMicroseconds), .text(record.principal),
         record.requestID.map { .text($0.client) } ?? .null,
         record.requestID.map { .integer(Int64($0.sequence)) } ?? .null,
         record.cause.map { .integer(Int64($0)) } ?? .null, .integer(Int64(record.previousIndex)),
-        .text("\(record.previousHash)"), .text("\(record.hash)"),
+        .text("\(record.previousHash)"), .text("\(record.hash)"), body.map { .blob($0) } ?? .null,
       ])
     for (ordinal, event) in record.events.enumerated() { try add(event, record: index, ordinal: Int64(ordinal)) }
     pending += 1
@@ -202,7 +205,7 @@ final class SQLiteExport: ExportTarget {
     CREATE TABLE records (
       record INTEGER PRIMARY KEY, term INTEGER NOT NULL, time TEXT NOT NULL, time_microseconds INTEGER NOT NULL,
       principal TEXT NOT NULL, request_client TEXT, request_sequence INTEGER, cause INTEGER,
-      previous_record INTEGER NOT NULL, previous_hash TEXT NOT NULL, hash TEXT NOT NULL);
+      previous_record INTEGER NOT NULL, previous_hash TEXT NOT NULL, hash TEXT NOT NULL, body BLOB);
     CREATE TABLE events (
       record INTEGER NOT NULL REFERENCES records, ordinal INTEGER NOT NULL, family TEXT NOT NULL, kind TEXT NOT NULL,
       object_kind TEXT, object_id TEXT, object_name TEXT, payload TEXT NOT NULL,

@@ -6,6 +6,7 @@ import Metadata
 import MetadataAudit
 import MetadataClient
 import MetadataLog
+import ProtocolMetadata
 import RPC
 import Reports
 import SQLTypes
@@ -96,6 +97,18 @@ struct MetaBackup: AsyncParsableCommand {
     return try await MetadataStatus.ask(channel, timeoutMilliseconds: 5_000).term
   }
 
+  /// The permanent records before the others. A damaged history must not prevent a backup of the present.
+  @LoopActor
+  private static func chronicle(through last: UInt64, of image: Image, _ client: MetadataClient) async
+    -> [Kunlog_Metadata_V1_ChroniclePart]
+  {
+    guard last > 0, image.featureLevel >= FeatureLevel.audits else { return [] }
+    do throws(MetadataError) { return try await client.chronicleParts(.with { $0.throughIndex = last }) } catch {
+      StandardStream.error.write("warning: this backup lacks the permanent records up to \(last): \(error)\n")
+      return []
+    }
+  }
+
   /// Gives the bytes of a backup of the image to `put`.
   @LoopActor
   static func write(
@@ -111,11 +124,12 @@ struct MetaBackup: AsyncParsableCommand {
     var snapshot = ImageSnapshot.Writer(image)
     while let piece = try snapshot.next() { try put(writer.image(piece)) }
     if let after = header.historyAfter {
+      for part in await chronicle(through: after, of: image, client) { try put(writer.permanent(part)) }
       let progress = ProgressBar("records")
       defer { progress.finish() }
       var count = 0
       var last = after
-      try await LogHistory.readLogged(client, tls: tls, from: after + 1, isQuiet: true) { record in
+      try await LogHistory.readLogged(client, tls: tls, from: after + 1) { record in
         guard record.index <= image.index else { return false }
         guard record.previousIndex == last else {
           throw CommandFailure(
@@ -179,7 +193,7 @@ struct BackupReport: Codable, Sendable {
       historyAfter.map { after in
         after == 0
           ? "all \(records) records from the first on; their fold is the state"
-          : "\(records) records after \(after); older ones are not kept any more"
+          : "\(records) records after \(after); of older ones, only the permanent ones"
       } ?? "none"
     return """
       \(file): \(sizeBytes) bytes, whole

@@ -24,8 +24,8 @@ struct MetaRun: RoleCommand {
   @Option(
     name: .long,
     help: """
-      Size limit in MB of the archive, which keeps old log records for audits ('kunlog log show'); 0: no archive; \
-      all: unlimited.
+      Size limit in MB for old routine records, such as outcomes of transactions; all: keep every record. Definitions \
+      are kept for ever.
       """
   )
   var archiveMB = ArchiveLimit.megabytes(1024)
@@ -39,7 +39,7 @@ struct MetaRun: RoleCommand {
   )
   var archive: String?
 
-  @Option(name: .long, help: "How many days records stay in the archive (default: until the size limit is reached).")
+  @Option(name: .long, help: "How many days routine records stay in the archive (default: 7; no limit with --archive-mb all).")
   var archiveDays: Int?
 
   @Option(

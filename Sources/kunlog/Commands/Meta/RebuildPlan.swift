@@ -42,6 +42,7 @@ struct RebuildPlan {
       historyAfter: later == nil ? nil : backup?.header.historyAfter, timeMicroseconds: Loop.wallClockMicroseconds(),
       principal: "rebuild")
     contents = MetadataBackup.Contents(header: header, image: image)
+    (contents.chronicle, contents.lacksPermanentRecords) = (backup?.chronicle ?? [], backup?.lacksPermanentRecords ?? false)
   }
 
   /// What does not survive the rebuild, a sentence for each.

@@ -91,7 +91,7 @@ struct ShardRemove: AsyncParsableCommand {
     guard index < client.image.index else { return false }
     guard var image = try? await client.image(at: .index(index)), !condition(image) else { return true }
     var isFound = false
-    try await LogHistory.readLogged(client, tls: try cluster.tls(), from: image.index + 1, isQuiet: true) { record in
+    try await LogHistory.readLogged(client, tls: try cluster.tls(), from: image.index + 1) { record in
       let hasGap = record.previousIndex != image.index
       image.applyWithoutTree(record)
       isFound = hasGap || condition(image)

@@ -1,0 +1,194 @@
+import EventLoop
+import Logging
+import Metadata
+import MetadataClient
+import MetadataWire
+import ProtocolMetadata
+import RPC
+import Replica
+
+/// Verifies this node's permanent records against the image's `PermanentTree` before anybody sees them, and fetches missing ones from
+/// other meta nodes.
+@LoopActor
+final class PermanentHistory {
+  private static let checkMilliseconds = 2_000
+
+  private let replica: Replica<MetadataMachine>
+  private let history: HistoryKeeper
+  private let worker = WorkerThread(name: "metadata-permanent", isBackground: true)
+  private let logger = Logger(label: "metadata-history")
+  private let gate = SerialGate()
+  /// Those that have matched an image.
+  private var known: PermanentLeaves?
+  private var timer: LoopTimer?
+  private var isChecking = false
+
+  init(_ replica: Replica<MetadataMachine>, _ history: HistoryKeeper) { (self.replica, self.history) = (replica, history) }
+
+  func start(tls: TLSConfiguration?) {
+    timer = LoopTimer(everyMilliseconds: Self.checkMilliseconds) { [weak self] in
+      guard let self, replica.machine.mayLackHistory, !isChecking else { return }
+      (isChecking, replica.machine.mayLackHistory) = (true, false)
+      LoopActor.start {
+        if await !self.complete(tls: tls) { self.replica.machine.mayLackHistory = true }
+        self.isChecking = false
+      }
+    }
+  }
+
+  func close() {
+    timer?.cancel()
+    worker.shutdown()
+  }
+
+  /// The leaves of the present image's tree, computed from the stored records.
+  /// - Throws: UNAVAILABLE if records are missing, DATA_LOSS if one was changed.
+  func leaves() async throws -> (leaves: PermanentLeaves, image: Image) {
+    await gate.enter()
+    defer { gate.leave() }
+    let image = replica.machine.image
+    let fresh = PermanentLeaves(beginning: image.permanent)
+    var leaves = known.take().flatMap { $0.firstIndex == fresh.firstIndex ? $0 : nil } ?? fresh
+    if leaves.count < image.permanent.tree.count {
+      try await history.readPermanent(after: max(leaves.lastIndex, leaves.firstIndex - 1), through: image.index) { part in
+        for leaf in try await worker.run({ part.leaves }) { leaves.add(index: leaf.index, hash: leaf.hash) }
+      }
+    }
+    if let difference = leaves.difference(from: image.permanent) {
+      guard leaves.count < image.permanent.tree.count else { throw damaged(difference) }
+      replica.machine.mayLackHistory = true
+      throw RPCError(
+        .unavailable,
+        "\(difference) at this meta node. It fetches them from the others; if none has them, run kunlog log restart")
+    }
+    known = leaves
+    return (leaves, image)
+  }
+
+  /// The same records, with proofs or marks for those from before the permanent tree.
+  /// - Throws: DATA_LOSS if one is not genuine.
+  func verify(_ stored: Chronicle.Part) async throws -> Chronicle.Part {
+    guard !stored.records.isEmpty else { return stored }
+    let (leaves, image) = try await leaves()
+    var (part, older) = (Chronicle.Part(), [TreeFile.Leaf]())
+    part.records = stored.records
+    for record in try await worker.run({ stored.leaves }) {
+      guard leaves.firstIndex == 0 || record.index < leaves.firstIndex else {
+        guard leaves.leaf(ofRecord: record.index)?.hash == record.hash else { throw forged(record.index) }
+        continue
+      }
+      older.append(record)
+    }
+    guard !older.isEmpty, let verdicts = try await replica.machine.tree?.verdicts(on: older, in: image) else { return part }
+    var unproved: Set<UInt64> = []
+    for (record, verdict) in zip(older, verdicts) {
+      switch stored.verdict(on: record, in: image.permanent) ?? verdict {
+      case .forged: throw forged(record.index)
+      case .unproved: unproved.insert(record.index)
+      case .proved(let leaf, let path):
+        part.proofs.append(.with { ($0.index, $0.leaf, $0.path) = (record.index, leaf, path.map { .init($0.bytes) }) })
+      }
+    }
+    for place in part.records.indices { part.records[place].isUnproved = unproved.contains(part.records[place].index) }
+    return part
+  }
+
+  /// Passes on the verified permanent records in a range, in order. None is left out.
+  func read(after first: UInt64, through last: UInt64, _ take: @LoopActor (Chronicle.Part) async throws -> Void) async throws {
+    let (leaves, image) = try await leaves()
+    let last = min(last, image.index)
+    var missing = last > first ? Int(leaves.count(through: last) - leaves.count(through: first)) : 0
+    try await history.readPermanent(after: first, through: last) { stored in
+      missing -= stored.records.count { leaves.firstIndex > 0 && $0.index >= leaves.firstIndex }
+      try await take(try await verify(stored))
+    }
+    guard missing != 0 else { return }
+    replica.machine.mayLackHistory = true
+    throw RPCError(.unavailable, "permanent records have disappeared from this meta node")
+  }
+
+  /// The image at a moment whose routine records are pruned; nil unless the tree has all records since the cluster's first.
+  func image(at moment: PastImages.Moment) async throws -> Image? {
+    let present = replica.machine.image
+    guard present.permanent.firstIndex > 0, present.permanent.olderCount == 0 else { return nil }
+    var (image, last, time) = (Image(), present.index, Int64.max)
+    switch moment {
+    case .index(let index): last = index
+    case .time(let microseconds): time = microseconds
+    }
+    var (isOver, isWhole) = (false, true)
+    try await read(after: 0, through: last) { part in
+      guard !isOver else { return }
+      (image, isOver, isWhole) = try await worker.run { [image, time, isWhole] in
+        var image = image
+        for sealed in part.records {
+          let record = try sealed.opened()
+          guard image.index > 0 || record.previousIndex == 0 else { return (image, true, false) }
+          guard record.timeMicroseconds <= time else { return (image, true, isWhole) }
+          image.applyPermanent(record)
+        }
+        return (image, false, isWhole)
+      }
+    }
+    return isWhole ? image : nil
+  }
+
+  /// Runs work that grows with the number of leaves beside the loop.
+  func compute<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async throws -> Value { try await worker.run(body) }
+
+  private func forged(_ index: UInt64) -> RPCError { damaged("record \(index) is not the one that was committed") }
+
+  private func damaged(_ reason: String) -> RPCError {
+    RPCError(.dataLoss, "the history of meta node \(replica.configuration.nodeID) is damaged: \(reason). Run kunlog log verify")
+  }
+
+  // MARK: Fetching
+
+  /// Fetches the records that this node lacks. Returns false if it must be tried again.
+  private func complete(tls: TLSConfiguration?) async -> Bool {
+    await gate.enter()
+    known = nil
+    gate.leave()
+    do {
+      _ = try await leaves()
+      return true
+    } catch let error as RPCError where error.code == .unavailable {
+      for member in replica.status.members where member.id != replica.configuration.nodeID {
+        guard let endpoint = MetadataEndpoint(member.address) else { continue }
+        do {
+          try await fetch(from: endpoint, tls: tls)
+          break
+        } catch { logger.info("\(endpoint) did not give the permanent records that this node lacks: \(error)") }
+      }
+      return false
+    } catch {
+      if replica.isRunning { logger.error("\(error)") }
+      return true
+    }
+  }
+
+  /// Replaces the chronicle with another node's records, if they complete the tree.
+  private func fetch(from endpoint: MetadataEndpoint, tls: TLSConfiguration?) async throws {
+    let channel = RPCChannel(host: endpoint.host, port: endpoint.port, tls: tls)
+    defer { channel.close() }
+    let (image, last) = (replica.machine.image, max(2, try replica.historyFirstIndex()) - 1)
+    var parts = try await MetadataClient.chronicleParts(.with { $0.throughIndex = last }, on: channel)
+    var leaves = PermanentLeaves(beginning: image.permanent)
+    func add(_ part: Chronicle.Part) async throws {
+      for leaf in try await worker.run({ part.leaves }) { leaves.add(index: leaf.index, hash: leaf.hash) }
+    }
+    for part in parts { try await add(part) }
+    try await history.readPermanent(after: last, through: image.index, add)
+    if let difference = leaves.difference(from: image.permanent) { throw RPCError(.unavailable, difference) }
+    // Nothing shows whose older records are more complete, so this node keeps its own.
+    var own: [Chronicle.Part] = []
+    try await history.readPermanent(after: 0, through: min(last, leaves.firstIndex - 1)) { own.append($0) }
+    if own.contains(where: { !$0.records.isEmpty }) {
+      for place in parts.indices { parts[place].records.removeAll { $0.index < leaves.firstIndex } }
+      parts = own + parts
+    }
+    try await replica.machine.archive?.withChronicle { [parts] in try $0.replace(with: parts) }
+    await history.forget()
+    logger.notice("the permanent records up to \(last) were fetched from \(endpoint)")
+  }
+}
