@@ -52,6 +52,7 @@ def verify(lines, kept):
     first, *records, end = lines
     require(first == {"format": "kunlog history 1"}, "this is no export")
     require(all(a["index"] < b["index"] for a, b in zip(records, records[1:], strict=False)), "records are out of order")
+    require(end["older_count"] or not end["older_records"], "a new cluster has no older records")
     head, older, leaves = end["head"], b"", [bytes.fromhex(end["older_root"])]
     for number, record in enumerate(records):
         place = record["index"].to_bytes(8, "little") + record["term"].to_bytes(8, "little")

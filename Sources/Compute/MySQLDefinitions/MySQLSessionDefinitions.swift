@@ -19,7 +19,9 @@ package final class MySQLSessionDefinitions: MySQLDefinitionRunner {
   package func run(_ definition: MySQLDefinition, text: String, in backend: MySQLBackend) async throws(SQLError) {
     var text = text
     // The constants of the query may be users' data, which stays out of the metadata log.
-    if case .createTable(let table) = definition, table.query != nil { text = backend.session.state.dialect.shape(of: text) }
+    if case .createTable(let table) = definition, table.query != nil {
+      text = backend.session.state.dialect.shape(of: text)
+    }
     try await MySQLDefinitionCommands(runner: self, backend: backend, text: text).run(definition)
   }
 

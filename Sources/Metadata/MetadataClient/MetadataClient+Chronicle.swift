@@ -15,7 +15,8 @@ extension MetadataClient {
     var records: [Record] = []
     for part in try await chronicleParts(.with { ($0.afterIndex, $0.throughIndex) = (first, last) }) {
       // An older version ignores the indexes, and may repeat records.
-      for sealed in part.records where sealed.index > records.last?.index ?? first && (last == 0 || sealed.index <= last) {
+      for sealed in part.records
+      where sealed.index > records.last?.index ?? first && (last == 0 || sealed.index <= last) {
         records.append(try sealed.opened())
       }
     }

@@ -25,7 +25,9 @@ package struct SignedHead: Sendable, Equatable {
 
   /// Whether the checkpoint says exactly this head, and its key has signed it.
   package func isValid(older: OlderDigest? = nil) -> Bool {
-    guard let word = checkpoint.split(separator: " ").last?.dropLast(), let bytes = Base64.decode(word) else { return false }
+    guard let word = checkpoint.split(separator: " ").last?.dropLast(), let bytes = Base64.decode(word) else {
+      return false
+    }
     let signature = Array(bytes.dropFirst(4))
     return checkpoint.utf8.elementsEqual(note(older, signature).utf8)
       && Ed25519.isValid(signature, of: Array(text(older).utf8), publicKey: publicKey)

@@ -93,8 +93,12 @@ package enum ImageDifference {
   /// Ignores what routine records change.
   package static func textOfDefinitions(_ one: Image, _ other: Image) -> String? {
     var one = one
-    (one.tree, one.permanent, one.requests, one.transactions) = (other.tree, other.permanent, other.requests, other.transactions)
-    (one.migrations, one.streams, one.nextObjectID, one.nextTabletID) = (other.migrations, other.streams, other.nextObjectID, other.nextTabletID)
+    (one.tree, one.permanent, one.requests, one.transactions) = (
+      other.tree, other.permanent, other.requests, other.transactions
+    )
+    (one.migrations, one.streams, one.nextObjectID, one.nextTabletID) = (
+      other.migrations, other.streams, other.nextObjectID, other.nextTabletID
+    )
     for (id, sequence) in one.sequences where other.sequences[id]?.name == sequence.name {
       (one.sequences[id], one.versions[id]) = (other.sequences[id], other.versions[id])
     }

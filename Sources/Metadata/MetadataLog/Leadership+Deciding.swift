@@ -51,7 +51,8 @@ extension Leadership {
       guard !SealedText.isSealed(text) else { return text }
       var salt = SHA256()
       salt.update(saltSeed + speculation.hash.bytes + text.utf8)
-      return SealedText.make(text, salt: salt.finish(), isExposed: role.flatMap { speculation.roles[$0] }?.verifier == text)
+      return SealedText.make(
+        text, salt: salt.finish(), isExposed: role.flatMap { speculation.roles[$0] }?.verifier == text)
     } ?? events
   }
 

@@ -131,7 +131,9 @@ extension MetadataBackup {
         }
         chronicle.append(part)
         for record in part.records {
-          leaves?.add(index: record.index, hash: RecordHash.of(index: record.index, term: record.term, body: [UInt8](record.body)))
+          leaves?.add(
+            index: record.index, hash: RecordHash.of(index: record.index, term: record.term, body: [UInt8](record.body))
+          )
         }
       case .records:
         try endImage()

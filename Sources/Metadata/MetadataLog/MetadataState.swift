@@ -117,7 +117,8 @@ package struct MetadataState: Sendable {
   /// Called at each change of this replica's leadership. With `isLeader`, all earlier terms' entries must be applied.
   package mutating func leadershipChanged(isLeader: Bool, term: UInt64) {
     if mutants.contains(.keepsSpeculation), let leadership { stale = leadership.speculation }
-    leadership = isLeader ? Leadership(term: term, stale ?? image, names, understands: understands, saltSeed: saltSeed) : nil
+    leadership =
+      isLeader ? Leadership(term: term, stale ?? image, names, understands: understands, saltSeed: saltSeed) : nil
   }
 }
 

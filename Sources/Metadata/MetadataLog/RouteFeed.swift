@@ -7,7 +7,9 @@ package struct RouteFeed: Sendable {
   package typealias Update = Kunlog_Metadata_V1_RouteUpdate
 
   /// Passes all records that can change a route.
-  package static let filter = SubscriptionFilter(families: [.nodes, .shards, .catalog, .placement, .migrations])
+  package static let filter = SubscriptionFilter(families: [
+    .cluster, .nodes, .shards, .catalog, .placement, .migrations,
+  ])
   private static let tablesPerMessage = 64
 
   /// Exact in all that routes depend on.
@@ -48,7 +50,7 @@ package struct RouteFeed: Sendable {
   private func tables(touchedBy record: Record, before: Image) -> [ObjectID] {
     let concernsAll = record.events.contains {
       switch $0 {
-      case .databaseAltered, .schemaAltered, .type: true
+      case .clusterRestored, .databaseAltered, .schemaAltered, .type: true
       default: false
       }
     }

@@ -8,7 +8,7 @@ import SegmentedLog
 
 /// Keeps the archive. What the log drops first goes to its own folder `archive`, so that no append waits for another
 /// disk, and from there to the configured folder, if any. Files beyond the limits are deleted, oldest first,
-/// once the `Chronicle` has their permanent records and no backup archive needs them.
+/// unless a backup archive needs them. Before a file is moved or deleted, the `Chronicle` gets its permanent records.
 ///
 /// If the folder is full or missing, nothing is lost: files wait locally until it accepts them.
 @LoopActor
@@ -56,7 +56,9 @@ final class ArchiveKeeper {
     var segments: [ArchivedSegment] = []
     var removed: [ArchivedSegment] = []
     var moved = 0
-    /// Entries up to here are beyond a limit, and wait for the chronicle.
+    /// Entries up to here are to be moved or deleted, and wait for the chronicle.
+    var unchronicled: UInt64?
+    /// Entries up to here are to be deleted, if no backup archive needs them.
     var overflow: UInt64?
     var problem: String?
     var warning: String?
@@ -77,8 +79,8 @@ final class ArchiveKeeper {
   private let started = (seconds: time(nil), nanoseconds: Loop.now)
   /// The time by which files age, in seconds since 1970. A wall clock that jumps ahead must not delete them.
   private var now: Int { min(time(nil), started.seconds + Int((Loop.now - started.nanoseconds) / 1_000_000_000) + 1) }
-  /// The last entry that the chronicle has seen.
-  private var chronicled: UInt64 = 0
+  /// No backup archive needs the entries up to here.
+  private var released: UInt64 = 0
   /// All files, in either folder.
   private(set) var contents = Contents()
   /// Files that wait for the folder.
@@ -88,7 +90,9 @@ final class ArchiveKeeper {
 
   private let probe: (any StorageProbe)?
 
-  init(_ configuration: Configuration, probe: (any StorageProbe)?) { (self.configuration, self.probe) = (configuration, probe) }
+  init(_ configuration: Configuration, probe: (any StorageProbe)?) {
+    (self.configuration, self.probe) = (configuration, probe)
+  }
 
   func begin(_ replica: Replica<MetadataMachine>) {
     self.replica = replica
@@ -111,34 +115,43 @@ final class ArchiveKeeper {
     LoopActor.start { [self, configuration] in
       defer { isBusy = false }
       while let replica = runningReplica,
-        let outcome = try? await worker.run({ [chronicled, now] in Self.keep(configuration, chronicled, now: now) })
+        let outcome = try? await worker.run({ [released, now] in Self.keep(configuration, released: released, now: now)
+          })
       {
         take(outcome)
-        guard let overflow = outcome.overflow, await probe?.archivedIndex(in: replica.machine.image) ?? .max >= overflow,
-          await chronicle(through: overflow)
-        else { return }
+        if let last = outcome.unchronicled {
+          guard await chronicle(through: last, replica) else { return }
+        } else {
+          guard let last = outcome.overflow, await probe?.archivedIndex(in: replica.machine.image) ?? .max >= last
+          else { return }
+          released = last
+        }
       }
     }
   }
 
-  /// Returns whether the entries may be deleted.
-  private func chronicle(through last: UInt64) async -> Bool {
+  /// Returns whether the chronicle has all permanent records up to the entry.
+  private func chronicle(through last: UInt64, _ replica: Replica<MetadataMachine>) async -> Bool {
     do {
-      while let replica, case let next = max(chronicled + 1, try replica.historyFirstIndex()), next <= last {
-        let entries = try await replica.entries(from: next, limitBytes: 1 << 20, readsArchive: true)
-        try await worker.run { [configuration] in try configuration.chronicle.add(entries) }
-        chronicled = entries.last?.index ?? last
+      var (next, first) = (try await withChronicle { $0.throughIndex } + 1, try replica.historyFirstIndex())
+      if next < first {
+        // The entries may be in the missing folder. Otherwise a snapshot has replaced them, and another node has them.
+        guard problem == nil else { return false }
+        next = first
       }
-    } catch let error as FileError {
-      logger.error("the archive keeps records up to \(last), because the chronicle cannot be written: \(error)")
-      return false
+      while next <= last {
+        let entries = try await replica.entries(from: next, limitBytes: 1 << 20, readsArchive: true)
+        try await withChronicle { try $0.add(entries) }
+        next = (entries.last?.index ?? last) + 1
+      }
+      try await withChronicle { try $0.setThroughIndex(last) }
+      return true
     } catch {
-      guard let replica = runningReplica else { return false }
-      logger.error("records up to \(last) cannot be read; the permanent ones are fetched from another meta node: \(error)")
-      replica.machine.mayLackHistory = true
+      if runningReplica != nil {
+        logger.error("the archive keeps the records up to \(last), because the chronicle lacks them: \(error)")
+      }
+      return false
     }
-    chronicled = max(chronicled, last)
-    return true
   }
 
   /// Runs the body while no record is added to the chronicle.
@@ -173,8 +186,9 @@ final class ArchiveKeeper {
 
   // MARK: - On the thread
 
-  private nonisolated static func keep(_ configuration: Configuration, _ chronicled: UInt64, now: Int) -> Outcome {
+  private nonisolated static func keep(_ configuration: Configuration, released: UInt64, now: Int) -> Outcome {
     var outcome = Outcome()
+    let chronicled = configuration.chronicle.throughIndex
     var local = files(configuration.local) ?? []
     var distant: [File] = []
     if let folder = configuration.folder {
@@ -186,6 +200,10 @@ final class ArchiveKeeper {
         outcome.problem = FileError("open", folder).description
       }
       while outcome.problem == nil, let file = local.first {
+        guard file.index <= chronicled else {
+          outcome.unchronicled = local.last?.index
+          break
+        }
         do {
           distant.append(try move(file, to: folder))
           local.removeFirst()
@@ -195,16 +213,18 @@ final class ArchiveKeeper {
     }
     if let most = configuration.maximumBacklogBytes, configuration.folder != nil {
       let bytes = local.reduce(0) { $0 + $1.bytes }
-      if bytes > most {
+      if bytes > most, outcome.problem != nil {
         outcome.warning =
           "\(bytes) bytes wait for the archive's folder, more than the limit of \(most): "
           + "the oldest are deleted, and their routine records are lost"
-        remove(&local, over: most, through: chronicled, &outcome)
+        remove(&local, over: most, chronicled: chronicled, released: released, &outcome)
       }
     }
     var all = (local + distant).sorted { ($0.index, $0.name) < ($1.index, $1.name) }
     let limit = configuration.maximumAgeSeconds.map { now - $0 } ?? .min
-    remove(&all, over: configuration.maximumBytes ?? .max, before: limit, through: chronicled, &outcome)
+    remove(
+      &all, over: configuration.maximumBytes ?? .max, before: limit, chronicled: chronicled, released: released,
+      &outcome)
     let gone = Set(outcome.removed)
     outcome.all = contents(all)
     outcome.backlog = contents(configuration.folder == nil ? [] : local.filter { FileSystem.exists($0.path) })
@@ -212,13 +232,15 @@ final class ArchiveKeeper {
     return outcome
   }
 
-  /// Deletes the oldest files beyond a size or before a time, up to an entry.
+  /// Deletes the oldest files beyond a size or before a time.
   private nonisolated static func remove(
-    _ files: inout [File], over most: Int, before time: Int = .min, through last: UInt64, _ outcome: inout Outcome
+    _ files: inout [File], over most: Int, before time: Int = .min, chronicled: UInt64, released: UInt64,
+    _ outcome: inout Outcome
   ) {
     var bytes = files.reduce(0) { $0 + $1.bytes }
     while let oldest = files.first, bytes > most || oldest.time < time {
-      guard oldest.index <= last else { return outcome.overflow = oldest.index }
+      guard oldest.index <= chronicled else { return outcome.unchronicled = oldest.index }
+      guard oldest.index <= released else { return outcome.overflow = oldest.index }
       bytes -= files.removeFirst().bytes
       try? FileSystem.remove(oldest.path)
       if let segment = oldest.segment { outcome.removed.append(segment) }

@@ -16,7 +16,8 @@ extension AuditService {
       try service.check(request.clusterID)
       var image = try await treedImage()
       if request.isSigned, image.permanent.firstIndex > 0 { image = try await imageWithKey() }
-      let head = try await completed(try await tree().head(count: try count(request.count, of: image.tree.count), of: image), image)
+      let head = try await completed(
+        try await tree().head(count: try count(request.count, of: image.tree.count), of: image), image)
       return request.isSigned && head.permanentCount > 0 ? try sign(head, in: image).wire : head.wire
     }
     server.handle(AuditMethods.proveRecord) { [self] request, context in
@@ -68,7 +69,9 @@ extension AuditService {
     guard head.permanentCount == 0, (1...head.recordIndex).contains(image.permanent.firstIndex) else { return head }
     var (head, leaves) = (head, try await reporting { try await permanent.leaves().leaves })
     head.permanentCount = leaves.count(through: head.recordIndex)
-    head.permanentRoot = try await permanent.compute { [leaves, count = head.permanentCount] in leaves.root(count: count) }
+    head.permanentRoot = try await permanent.compute { [leaves, count = head.permanentCount] in
+      leaves.root(count: count)
+    }
     return head
   }
 
@@ -87,7 +90,8 @@ extension AuditService {
   }
 
   func sign(_ head: LogHead, older: OlderDigest? = nil, in image: Image) throws(RPCError) -> SignedHead {
-    guard let key = SigningKeys(image).privateKey, let signed = SignedHead(signing: head, older: older, privateKey: key) else {
+    guard let key = SigningKeys(image).privateKey, let signed = SignedHead(signing: head, older: older, privateKey: key)
+    else {
       throw RPCError(.failedPrecondition, "the signing key cannot be used: run kunlog log key --rotate")
     }
     return signed
@@ -102,7 +106,8 @@ extension AuditService {
         "the tree starts with record \(image.tree.firstIndex): only the chain covers earlier ones "
           + "(kunlog log verify follows it)")
     }
-    let found = try await tree().inclusion(of: request.index, count: try count(request.count, of: image.tree.count), in: image)
+    let found = try await tree().inclusion(
+      of: request.index, count: try count(request.count, of: image.tree.count), in: image)
     return try await proof(
       of: request.index, found.hash, leaf: found.leaf, found.path, head: try await completed(found.head, image))
   }
@@ -125,16 +130,25 @@ extension AuditService {
       root: leaves.root(count: count), firstIndex: leaves.firstIndex)
   }
 
-  private func proof(of index: UInt64, _ hash: RecordHash, leaf: UInt64, _ path: [RecordHash], head: LogHead) async throws -> Proof {
+  private func proof(of index: UInt64, _ hash: RecordHash, leaf: UInt64, _ path: [RecordHash], head: LogHead)
+    async throws -> Proof
+  {
     var entry: CommittedEntry?
-    do throws(ReplicaError) { entry = try await replica.entries(from: index, limitBytes: 1, readsArchive: true).first } catch {
+    do throws(ReplicaError) {
+      entry = try await replica.entries(from: index, limitBytes: 1, readsArchive: true).first
+    } catch {
       guard case .compacted = error else { throw RPCError(error) }
       try await history.readPermanent(after: index - 1, through: index) { entry = $0.entries.first ?? entry }
-      if entry == nil { throw RPCError(.outOfRange, "record \(index) is no longer kept by this meta node: ask another one") }
+      if entry == nil {
+        throw RPCError(.outOfRange, "record \(index) is no longer kept by this meta node: ask another one")
+      }
     }
-    guard let entry, entry.index == index else { throw RPCError(.unavailable, "record \(index) is not applied here yet") }
+    guard let entry, entry.index == index else {
+      throw RPCError(.unavailable, "record \(index) is not applied here yet")
+    }
     guard RecordHash.of(index: index, term: entry.term, body: entry.payload) == hash else {
-      throw RPCError(.dataLoss, "record \(index) of this meta node is not the one that its tree knows: run kunlog log verify")
+      throw RPCError(
+        .dataLoss, "record \(index) of this meta node is not the one that its tree knows: run kunlog log verify")
     }
     return .with {
       ($0.head, $0.leaf, $0.path) = (head.wire, leaf, path.map { .init($0.bytes) })
@@ -162,6 +176,8 @@ extension AuditService {
       proof = try await tree().consistency(from: first, to: second, in: image)
       (proof.first, proof.second) = (try await completed(proof.first, image), try await completed(proof.second, image))
     }
-    return .with { ($0.first, $0.second, $0.path) = (proof.first.wire, proof.second.wire, proof.path.map { .init($0.bytes) }) }
+    return .with {
+      ($0.first, $0.second, $0.path) = (proof.first.wire, proof.second.wire, proof.path.map { .init($0.bytes) })
+    }
   }
 }

@@ -69,8 +69,7 @@ final class AuditService {
       // Without a leader, what this node has is still worth reading.
       if replica.status.leaderID != nil { try? await service.confirm() }
       try await reporting {
-        _ = try await permanent.leaves()
-        try await history.search(query, firstImageIndex: past.firstIndex, context.disclosure(), verify: permanent.verify) {
+        try await history.search(query, firstImageIndex: past.firstIndex, context.disclosure(), verifier: permanent) {
           try await writer.send($0)
         }
       }
@@ -98,25 +97,33 @@ final class AuditService {
     try await permanent.read(after: first, through: last) { verified in
       var part = verified
       for record in part.records where record.index < image.permanent.firstIndex {
-        older.add(RecordHash.of(index: record.index, term: record.term, body: [UInt8](record.body)), isProved: !record.isUnproved)
+        older.add(
+          RecordHash.of(index: record.index, term: record.term, body: [UInt8](record.body)),
+          isProved: !record.isUnproved)
       }
       part.records = try part.records.map { try $0.disclosed(disclosure) }
       if request.isExport, let masked = part.records.first(where: \.isMasked) {
-        throw RPCError(.permissionDenied, "record \(masked.index) holds a password, so only an admin can export the history")
+        throw RPCError(
+          .permissionDenied, "record \(masked.index) holds a password, so only an admin can export the history")
       }
       if !part.records.isEmpty { try await writer.send(part) }
     }
     guard request.isExport, let head = image.head else { return }
     let signed = try sign(head, older: older, in: image)
     try await writer.send(
-      .with { ($0.end.head, $0.end.tree, $0.end.keys) = (signed.wire, image.permanent.wire, SigningKeys(image).all.map(\.text)) })
+      .with {
+        ($0.end.head, $0.end.tree, $0.end.keys) = (
+          signed.wire, image.permanent.wire, SigningKeys(image).all.map(\.text)
+        )
+      })
   }
 
   // MARK: - Past states
 
   private func image(at moment: PastImages.Moment, allowsPruned: Bool) async throws -> Image {
     do throws(RPCError) { return try await past.image(at: moment) } catch {
-      guard error.code == .outOfRange, allowsPruned, let image = try await reporting({ try await permanent.image(at: moment) })
+      guard error.code == .outOfRange, allowsPruned,
+        let image = try await reporting({ try await permanent.image(at: moment) })
       else { throw error }
       return image
     }

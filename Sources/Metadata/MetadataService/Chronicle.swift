@@ -4,7 +4,7 @@ import MetadataWire
 import ProtocolMetadata
 import Replica
 
-/// The permanent records that have left the archive, without their secrets. Each file `<last index>.records` is a
+/// The permanent records that have left the log's own disk or the archive, without their secrets. Each file `<last index>.records` is a
 /// `ChroniclePart`. Nothing in it is trusted before `PermanentHistory` has compared it with the image. Blocks.
 struct Chronicle: Sendable {
   typealias Part = Kunlog_Metadata_V1_ChroniclePart
@@ -43,12 +43,21 @@ struct Chronicle: Sendable {
     return nil
   }
 
+  /// The last entry of the log whose permanent records have been added; 0: none.
+  var throughIndex: UInt64 { (try? FileSystem.readText(folder + "/through")).flatMap { UInt64($0) } ?? 0 }
+
+  func setThroughIndex(_ index: UInt64) throws {
+    try FileSystem.createDirectory(folder)
+    try FileSystem.atomicReplace(folder + "/through", Array("\(index)".utf8))
+  }
+
   /// Keeps the permanent ones of the next entries.
   func add(_ entries: [CommittedEntry]) throws {
     let last = lastIndexes.last ?? 0
     var part = try Part(permanentOf: entries.filter { $0.index > last })
     guard !part.records.isEmpty else { return }
-    guard (try? FileSystem.size(path(last))) ?? .max < Self.fileBytes, let short = try? self.part(after: last - 1) else {
+    guard (try? FileSystem.size(path(last))) ?? .max < Self.fileBytes, let short = try? self.part(after: last - 1)
+    else {
       return try write(part)
     }
     let whole = try Part(serializedBytes: FileSystem.read(path(short.lastIndex)))
@@ -83,11 +92,15 @@ extension Chronicle.Part {
     }
   }
 
-  var entries: [CommittedEntry] { records.map { CommittedEntry(index: $0.index, term: $0.term, payload: [UInt8]($0.body)) } }
+  var entries: [CommittedEntry] {
+    records.map { CommittedEntry(index: $0.index, term: $0.term, payload: [UInt8]($0.body)) }
+  }
 
   /// The hashes are computed from the bodies.
   var leaves: [TreeFile.Leaf] {
-    records.map { TreeFile.Leaf(index: $0.index, hash: RecordHash.of(index: $0.index, term: $0.term, body: [UInt8]($0.body))) }
+    records.map {
+      TreeFile.Leaf(index: $0.index, hash: RecordHash.of(index: $0.index, term: $0.term, body: [UInt8]($0.body)))
+    }
   }
 
   /// The stored proof of a record from before the permanent tree; nil if there is none.

@@ -284,7 +284,8 @@ package final class HistoryAudit: Sendable {
     do throws(Chronicle.Damaged) {
       while let (part, end) = try chronicle.part(after: last) {
         for (stored, record) in zip(part.records, part.leaves) where record.index <= image.index {
-          var isGenuine = stored.hash.elementsEqual(record.hash.bytes) && hashes[record.index] ?? record.hash == record.hash
+          var isGenuine =
+            stored.hash.elementsEqual(record.hash.bytes) && hashes[record.index] ?? record.hash == record.hash
           if image.permanent.firstIndex == 0 || record.index < image.permanent.firstIndex,
             part.verdict(on: record, in: image.permanent) == nil, case .forged = files.verdict(on: record, in: image)
           {
@@ -292,13 +293,17 @@ package final class HistoryAudit: Sendable {
           }
           hashes[record.index] = record.hash
           guard !isGenuine else { continue }
-          find(LogFinding(path: chronicle.path(end), offset: 0, index: record.index, what: "it is not the committed record"), &work)
+          find(
+            LogFinding(
+              path: chronicle.path(end), offset: 0, index: record.index, what: "it is not the committed record"), &work)
         }
         last = end
       }
     } catch { return find(LogFinding(path: error.path, offset: 0, what: "it is damaged"), &work) }
     var leaves = PermanentLeaves(beginning: image.permanent)
-    for (index, hash) in hashes.sorted(by: { $0.key < $1.key }) where index <= image.index { leaves.add(index: index, hash: hash) }
+    for (index, hash) in hashes.sorted(by: { $0.key < $1.key }) where index <= image.index {
+      leaves.add(index: index, hash: hash)
+    }
     // Another finding explains the difference better.
     guard work.result.findings == 0, let difference = leaves.difference(from: image.permanent) else { return }
     find(LogFinding(path: chronicle.folder, offset: 0, what: difference), &work)

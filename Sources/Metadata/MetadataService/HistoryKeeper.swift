@@ -106,7 +106,8 @@ final class HistoryKeeper {
     try await worker.run { [holder] in
       // The index needs no hash.
       for entry in entries {
-        holder.index.add(Record(try RecordBody(decoding: entry.payload), index: entry.index, term: entry.term, hash: .zero))
+        holder.index.add(
+          Record(try RecordBody(decoding: entry.payload), index: entry.index, term: entry.term, hash: .zero))
       }
     }
   }
@@ -123,9 +124,12 @@ final class HistoryKeeper {
   }
 
   /// Passes on the chronicle's records with these indexes, and reads only their files.
-  private func readChronicle(_ wanted: IndexRanges, _ take: @LoopActor (Chronicle.Part) async throws -> Void) async throws {
+  private func readChronicle(_ wanted: IndexRanges, _ take: @LoopActor (Chronicle.Part) async throws -> Void)
+    async throws
+  {
     var last: UInt64 = 0
-    while let range = wanted.ranges.first(where: { $0.upperBound > last }), case let after = max(last + 1, range.lowerBound) - 1,
+    while let range = wanted.ranges.first(where: { $0.upperBound > last }),
+      case let after = max(last + 1, range.lowerBound) - 1,
       var found = try await replica.machine.archive?.withChronicle({ try $0.part(after: after) }) ?? nil
     {
       found.part.records.removeAll { !wanted.contains($0.index) }
@@ -135,9 +139,12 @@ final class HistoryKeeper {
   }
 
   /// Passes on the stored permanent records in a range, in order. They are not verified.
-  func readPermanent(after first: UInt64, through last: UInt64, _ take: @LoopActor (Chronicle.Part) async throws -> Void)
+  func readPermanent(
+    after first: UInt64, through last: UInt64, _ take: @LoopActor (Chronicle.Part) async throws -> Void
+  )
     async throws
   {
+    guard first < last else { return }
     var query = HistoryQuery()
     (query.from, query.to, query.skipsRoutine) = (first + 1, last, true)
     while query.from <= last {
@@ -171,11 +178,12 @@ final class HistoryKeeper {
 
   // MARK: Searching
 
-  /// - Parameter verify: throws unless the permanent records are genuine, and marks those without a proof.
+  /// - Parameter verifier: checks that the permanent records are genuine, and that the chronicle lacks none.
   func search(
     _ query: HistoryQuery, firstImageIndex: UInt64, _ disclosure: Disclosure,
-    verify: @LoopActor (Chronicle.Part) async throws -> Chronicle.Part, send: @LoopActor (Response) async throws -> Void
+    verifier: PermanentHistory, send: @LoopActor (Response) async throws -> Void
   ) async throws {
+    _ = try await verifier.leaves()
     try await catchUp()
     let (holder, image, first) = (holder, replica.machine.image, try replica.historyFirstIndex())
     let (head, candidates) = try await worker.run { holder.index.plan(query, present: image) }
@@ -185,21 +193,24 @@ final class HistoryKeeper {
         $0.head.firstImageIndex = firstImageIndex
       })
     var left = query.limit
-    func answer(_ ascending: [CommittedEntry], proofs: [Chronicle.Part.OlderProof] = [], isChronicle: Bool = false) async throws {
+    func answer(_ ascending: [CommittedEntry], proofs: [Chronicle.Part.OlderProof] = [], isChronicle: Bool = false)
+      async throws
+    {
       guard left > 0, !ascending.isEmpty else { return }
       var (found, permanent) = try await worker.run { [left] in
         var (found, permanent) = ([Response.Found](), Chronicle.Part())
         for entry in query.isNewestFirst ? ascending.reversed() : ascending where found.count < left {
           let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
           guard let result = holder.index.find(query, head, in: record) else { continue }
-          let sealed = Kunlog_Metadata_V1_SealedRecord(index: entry.index, term: entry.term, hash: record.hash, body: entry.payload)
+          let sealed = Kunlog_Metadata_V1_SealedRecord(
+            index: entry.index, term: entry.term, hash: record.hash, body: entry.payload)
           if isChronicle || !record.isRoutine { permanent.records.append(sealed) }
           found.append(result.wire(result.holdsPassword ? try sealed.disclosed(disclosure) : sealed))
         }
         return (found, permanent)
       }
       permanent.proofs = proofs
-      let unproved = Set(try await verify(permanent).records.filter(\.isUnproved).map(\.index))
+      let unproved = Set(try await verifier.verify(permanent).records.filter(\.isUnproved).map(\.index))
       for place in found.indices { found[place].record.isUnproved = unproved.contains(found[place].record.index) }
       left -= found.count
       // Also without records: the caller may have gone.
@@ -208,8 +219,12 @@ final class HistoryKeeper {
     func answerFromChronicle() async throws {
       guard left > 0, first > 1 else { return }
       var old: [Chronicle.Part] = []
-      try await readChronicle(candidates.intersection(IndexRanges([0...first - 1]))) { old.append($0) }
-      for part in query.isNewestFirst ? old.reversed() : old { try await answer(part.entries, proofs: part.proofs, isChronicle: true) }
+      let wanted = candidates.intersection(IndexRanges([1...first - 1]))
+      try await readChronicle(wanted) { old.append($0) }
+      try await verifier.checkNoneIsMissing(from: old.flatMap { $0.records.map(\.index) }, in: wanted.ranges)
+      for part in query.isNewestFirst ? old.reversed() : old {
+        try await answer(part.entries, proofs: part.proofs, isChronicle: true)
+      }
     }
     if !query.isNewestFirst { try await answerFromChronicle() }
     let batches = Self.batches(candidates, from: first)

@@ -63,7 +63,9 @@ package struct MetaRestore {
           originIndex: header.index, originHash: header.hash)))
     if clusterID != header.clusterID { events.append(.settingChanged(name: BackgroundWork.pausedName, value: "on")) }
     if contents.image.permanent.firstIndex > 0, header.historyAfter == nil || contents.lacksPermanentRecords {
-      events.append(.settingChanged(name: PermanentTree.restartSetting, value: "restored without the records up to \(header.index)"))
+      events.append(
+        .settingChanged(name: PermanentTree.restartSetting, value: "restored without the records up to \(header.index)")
+      )
     }
     do throws(WireError) {
       body = try RecordBody(

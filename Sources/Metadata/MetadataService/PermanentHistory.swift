@@ -22,15 +22,26 @@ final class PermanentHistory {
   private var known: PermanentLeaves?
   private var timer: LoopTimer?
   private var isChecking = false
+  private var pauseMilliseconds = 0
 
-  init(_ replica: Replica<MetadataMachine>, _ history: HistoryKeeper) { (self.replica, self.history) = (replica, history) }
+  init(_ replica: Replica<MetadataMachine>, _ history: HistoryKeeper) {
+    (self.replica, self.history) = (replica, history)
+  }
 
   func start(tls: TLSConfiguration?) {
     timer = LoopTimer(everyMilliseconds: Self.checkMilliseconds) { [weak self] in
       guard let self, replica.machine.mayLackHistory, !isChecking else { return }
       (isChecking, replica.machine.mayLackHistory) = (true, false)
       LoopActor.start {
-        if await !self.complete(tls: tls) { self.replica.machine.mayLackHistory = true }
+        if await self.complete(tls: tls) {
+          self.pauseMilliseconds = 0
+        } else {
+          // Each attempt hashes the whole history.
+          try? await loopSleep(milliseconds: self.pauseMilliseconds)
+          (self.pauseMilliseconds, self.replica.machine.mayLackHistory) = (
+            min(2 * self.pauseMilliseconds + 500, 60_000), true
+          )
+        }
         self.isChecking = false
       }
     }
@@ -50,7 +61,8 @@ final class PermanentHistory {
     let fresh = PermanentLeaves(beginning: image.permanent)
     var leaves = known.take().flatMap { $0.firstIndex == fresh.firstIndex ? $0 : nil } ?? fresh
     if leaves.count < image.permanent.tree.count {
-      try await history.readPermanent(after: max(leaves.lastIndex, leaves.firstIndex - 1), through: image.index) { part in
+      try await history.readPermanent(after: max(leaves.lastIndex, leaves.firstIndex - 1), through: image.index) {
+        part in
         for leaf in try await worker.run({ part.leaves }) { leaves.add(index: leaf.index, hash: leaf.hash) }
       }
     }
@@ -79,7 +91,9 @@ final class PermanentHistory {
       }
       older.append(record)
     }
-    guard !older.isEmpty, let verdicts = try await replica.machine.tree?.verdicts(on: older, in: image) else { return part }
+    guard !older.isEmpty, let verdicts = try await replica.machine.tree?.verdicts(on: older, in: image) else {
+      return part
+    }
     var unproved: Set<UInt64> = []
     for (record, verdict) in zip(older, verdicts) {
       switch stored.verdict(on: record, in: image.permanent) ?? verdict {
@@ -94,17 +108,31 @@ final class PermanentHistory {
   }
 
   /// Passes on the verified permanent records in a range, in order. None is left out.
-  func read(after first: UInt64, through last: UInt64, _ take: @LoopActor (Chronicle.Part) async throws -> Void) async throws {
-    let (leaves, image) = try await leaves()
-    let last = min(last, image.index)
-    var missing = last > first ? Int(leaves.count(through: last) - leaves.count(through: first)) : 0
+  func read(after first: UInt64, through last: UInt64, _ take: @LoopActor (Chronicle.Part) async throws -> Void)
+    async throws
+  {
+    let last = min(last, try await leaves().image.index)
+    guard first < last else { return }
+    var indexes: [UInt64] = []
     try await history.readPermanent(after: first, through: last) { stored in
-      missing -= stored.records.count { leaves.firstIndex > 0 && $0.index >= leaves.firstIndex }
+      indexes += stored.records.map(\.index)
       try await take(try await verify(stored))
     }
-    guard missing != 0 else { return }
+    try await checkNoneIsMissing(from: indexes, in: [first + 1...last])
+  }
+
+  /// Files may have been removed since the leaves were computed.
+  /// - Parameter indexes: of the permanent records that were read from the ranges, which begin above 0.
+  func checkNoneIsMissing(from indexes: [UInt64], in ranges: [ClosedRange<UInt64>]) async throws {
+    let leaves = try await leaves().leaves
+    let expected = ranges.reduce(0) {
+      $0 + leaves.count(through: $1.upperBound) - leaves.count(through: $1.lowerBound - 1)
+    }
+    let found = indexes.filter { leaves.leaf(ofRecord: $0) != nil }
+    guard found.count != expected || !zip(found, found.dropFirst()).allSatisfy(<) else { return }
     replica.machine.mayLackHistory = true
-    throw RPCError(.unavailable, "permanent records have disappeared from this meta node")
+    throw RPCError(
+      .unavailable, "permanent records have disappeared from this meta node, which fetches them from the others")
   }
 
   /// The image at a moment whose routine records are pruned; nil unless the tree has all records since the cluster's first.
@@ -134,12 +162,16 @@ final class PermanentHistory {
   }
 
   /// Runs work that grows with the number of leaves beside the loop.
-  func compute<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async throws -> Value { try await worker.run(body) }
+  func compute<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async throws -> Value {
+    try await worker.run(body)
+  }
 
   private func forged(_ index: UInt64) -> RPCError { damaged("record \(index) is not the one that was committed") }
 
   private func damaged(_ reason: String) -> RPCError {
-    RPCError(.dataLoss, "the history of meta node \(replica.configuration.nodeID) is damaged: \(reason). Run kunlog log verify")
+    RPCError(
+      .dataLoss, "the history of meta node \(replica.configuration.nodeID) is damaged: \(reason). Run kunlog log verify"
+    )
   }
 
   // MARK: Fetching
@@ -163,7 +195,7 @@ final class PermanentHistory {
       return false
     } catch {
       if replica.isRunning { logger.error("\(error)") }
-      return true
+      return !(error is ReplicaError)
     }
   }
 
@@ -180,10 +212,10 @@ final class PermanentHistory {
     for part in parts { try await add(part) }
     try await history.readPermanent(after: last, through: image.index, add)
     if let difference = leaves.difference(from: image.permanent) { throw RPCError(.unavailable, difference) }
-    // Nothing shows whose older records are more complete, so this node keeps its own.
+    // No tree shows whether older records are missing, so the longer list stays.
     var own: [Chronicle.Part] = []
     try await history.readPermanent(after: 0, through: min(last, leaves.firstIndex - 1)) { own.append($0) }
-    if own.contains(where: { !$0.records.isEmpty }) {
+    if own.flatMap(\.records).count >= parts.flatMap(\.records).count(where: { $0.index < leaves.firstIndex }) {
       for place in parts.indices { parts[place].records.removeAll { $0.index < leaves.firstIndex } }
       parts = own + parts
     }

@@ -72,7 +72,9 @@ final class RouteService {
     _ request: Kunlog_Metadata_V1_WatchRoutesRequest, _ writer: RPCWriter<RouteFeed.Update>, _ context: RPCContext
   ) async throws {
     try await service.confirm()
-    let resumed = try await image(at: request.afterIndex)
+    var resumed = try await image(at: request.afterIndex)
+    // The router may have seen records that a rebuild of the meta nodes has lost.
+    if resumed?.index != request.afterIndex, !request.wantSnapshot { resumed = nil }
     let first = resumed ?? service.machine.image
     var (feed, place) = (RouteFeed(first), SubscriptionCursor.Request())
     (place.afterIndex, place.allowsImage, place.filter) = (first.index, true, RouteFeed.filter)

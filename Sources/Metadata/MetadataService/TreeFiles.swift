@@ -62,7 +62,9 @@ final class TreeFiles: @unchecked Sendable {
     while let last = files.last, last.base.count > wanted.count { try disk.remove(files.removeLast().name) }
     if files.last?.resume(after: wanted) == true { return }
     // A file that reaches the tree and does not match it is wrong.
-    while let last = files.last, !isDivided || last.endCount >= wanted.count { try disk.remove(files.removeLast().name) }
+    while let last = files.last, !isDivided || last.endCount >= wanted.count {
+      try disk.remove(files.removeLast().name)
+    }
     try begin(after: wanted)
   }
 
@@ -141,7 +143,9 @@ final class TreeFiles: @unchecked Sendable {
     let (count, root) =
       image.permanent.firstIndex > 0
       ? (image.permanent.olderCount, image.permanent.olderRoot) : (image.tree.count, image.tree.root)
-    guard count > 0, record.index >= image.tree.firstIndex else { return .unproved }
+    // The history of a cluster that was created with a permanent tree has nothing before it.
+    guard count > 0 else { return image.permanent.firstIndex > 0 ? .forged : .unproved }
+    guard record.index >= image.tree.firstIndex else { return .unproved }
     do throws(TreeFile.Failure) {
       guard let place = try place(ofRecord: record.index) else {
         return try leaf(count - 1).index < record.index ? .unproved : .forged

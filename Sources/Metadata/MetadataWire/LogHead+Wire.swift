@@ -23,6 +23,8 @@ extension LogHead {
     self.init(
       clusterID: ClusterID(rawValue: [UInt8](wire.clusterID)), count: wire.count, recordIndex: wire.recordIndex,
       chainHash: chain, root: root, firstIndex: wire.firstIndex)
-    if let root = RecordHash([UInt8](wire.permanentRoot)) { (permanentCount, permanentRoot) = (wire.permanentCount, root) }
+    if let root = RecordHash([UInt8](wire.permanentRoot)) {
+      (permanentCount, permanentRoot) = (wire.permanentCount, root)
+    }
   }
 }

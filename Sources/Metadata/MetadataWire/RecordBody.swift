@@ -48,7 +48,9 @@ package struct RecordBody: Sendable, Hashable {
 
   /// The bytes to log: the secrets, if there are any, then the body with their seals.
   package func encoded() throws(WireError) -> [UInt8] {
-    guard let sealed = events.mappingSecrets({ text, _ in SealedText.seal(of: text) }) else { return try encoded(events) }
+    guard let sealed = events.mappingSecrets({ text, _ in SealedText.seal(of: text) }) else {
+      return try encoded(events)
+    }
     let secrets = events.secrets.filter { SealedText.seal(of: $0) != $0 }
     return [0] + Array(secrets.joined(separator: "\n").utf8) + [0] + (try encoded(sealed))
   }

@@ -28,7 +28,11 @@ extension RecordTree {
 extension PermanentTree {
   /// Converts to protobuf.
   package var wire: Kunlog_Metadata_V1_ImagePermanentTree {
-    .with { ($0.tree, $0.firstIndex, $0.olderCount, $0.olderRoot) = (tree.wire, firstIndex, olderCount, .init(olderRoot.bytes)) }
+    .with {
+      ($0.tree, $0.firstIndex, $0.olderCount, $0.olderRoot) = (
+        tree.wire, firstIndex, olderCount, .init(olderRoot.bytes)
+      )
+    }
   }
 
   /// Converts from protobuf.

@@ -89,7 +89,9 @@ struct RecordView: Encodable {
         objectId: $0.object?.id,
         objectName: $0.object?.name)
     }
-    if whole.isUnproved { events.append(Line(kind: "Unproved", text: "An older version kept this record without a proof.")) }
+    if whole.isUnproved {
+      events.append(Line(kind: "Unproved", text: "An older version kept this record without a proof."))
+    }
   }
 }
 

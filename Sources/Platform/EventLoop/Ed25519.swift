@@ -12,7 +12,9 @@ package enum Ed25519 {
 
   /// nil if the bytes are no private key.
   package static func signature(of message: [UInt8], privateKey: [UInt8]) -> [UInt8]? {
-    let (key, context) = (EVP_PKEY_new_raw_private_key(NID_ED25519, nil, privateKey, privateKey.count), EVP_MD_CTX_new())
+    let (key, context) = (
+      EVP_PKEY_new_raw_private_key(NID_ED25519, nil, privateKey, privateKey.count), EVP_MD_CTX_new()
+    )
     defer { free(key, context) }
     var (bytes, length) = ([UInt8](repeating: 0, count: 64), 64)
     guard key != nil, EVP_DigestSignInit(context, nil, nil, nil, key) == 1 else { return nil }

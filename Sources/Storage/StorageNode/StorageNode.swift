@@ -116,7 +116,9 @@ package final class StorageNode {
       feed.image.migrations.open.values.filter { $0.plan.target == shard && $0.phase.needsSource }
         .reduce(0) { $0 + ($1.snapshot?.lengthBytes ?? 0) }
     }
-    machine.featureLevel = { [feed] in feed.image.featureLevel }
+    machine.featureLevel = { [feed, restored = configuration.restoredFeatureLevel] in
+      max(feed.image.featureLevel, restored)
+    }
     if let completeStatus { service.completeStatus = completeStatus }
     service.register(on: server)
     server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }

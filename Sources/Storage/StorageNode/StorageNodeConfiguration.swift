@@ -81,6 +81,12 @@ package struct StorageNodeConfiguration: Sendable {
     return replica
   }
 
+  /// A restore writes the cluster's feature level there, because the node may replay its log before it reaches a meta node.
+  package var restoredFeatureLevelPath: String { "\(dataDirectory)/restored-level" }
+
+  /// 0 if the node was not restored.
+  var restoredFeatureLevel: UInt32 { (try? FileSystem.readText(restoredFeatureLevelPath)).flatMap { UInt32($0) } ?? 0 }
+
   /// The directory for an engine that keeps its tablets on this node's disk.
   package var engineDirectory: String { "\(dataDirectory)/tablets" }
 }

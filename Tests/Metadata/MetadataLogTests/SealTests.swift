@@ -8,12 +8,15 @@ import Testing
   private static let verifier = "MYSQL-NATIVE$" + String(repeating: "AB", count: 20)
   private static let create = Command.createRole(RoleDraft(name: "ada", verifier: verifier))
 
-  private func contains(_ bytes: some Sequence<UInt8>) -> Bool { String(decoding: Array(bytes), as: UTF8.self).contains("ABAB") }
+  private func contains(_ bytes: some Sequence<UInt8>) -> Bool {
+    String(decoding: Array(bytes), as: UTF8.self).contains("ABAB")
+  }
 
   private func sent(_ fixture: LogFixture, _ disclosure: Disclosure) throws -> Kunlog_Metadata_V1_SealedRecord {
     let entry = try #require(fixture.log.last)
     let hash = RecordHash.of(index: entry.index, term: entry.term, body: entry.body)
-    return try Kunlog_Metadata_V1_SealedRecord(index: entry.index, term: entry.term, hash: hash, body: entry.body).disclosed(disclosure)
+    return try Kunlog_Metadata_V1_SealedRecord(index: entry.index, term: entry.term, hash: hash, body: entry.body)
+      .disclosed(disclosure)
   }
 
   @Test("A reader verifies a record without its verifier, and reaches the image that it would be sent")
@@ -33,17 +36,15 @@ import Testing
     #expect(image.disclosed(.hashed).lacksSecrets && !image.lacksSecrets)
   }
 
-  @Test("A role in an open transaction is sealed too")
-  func definitions() throws {
+  @Test("An image with bare seals takes their secrets from another one")
+  func takenSecrets() throws {
     var fixture = try LogFixture()
-    let id = GlobalTransactionID(coordinator: NodeID(rawValue: 1), incarnation: 1, sequence: 1)
-    try fixture.append(.transaction(.addDefinitions(id, [Self.create])))
-    try fixture.commit()
-    #expect(!contains(try sent(fixture, .hashed).body))
-    #expect(!contains(try ImageEncoder.parts(of: fixture.leader.image.disclosed(.hashed)).joined()))
-    try fixture.append(.transaction(.decide(id, .commit, participants: [ShardID(rawValue: 1)])))
-    #expect(!contains(try sent(fixture, .hashed).body))
-    #expect(try fixture.follower().image.role(named: "ada")?.verifier.flatMap(SealedText.opened) == Self.verifier)
+    try fixture.append(Self.create)
+    let whole = try fixture.follower().image
+    var image = whole.disclosed(.hashed)
+    #expect(whole.events(takingSecretsOf: whole).isEmpty)
+    for event in image.events(takingSecretsOf: whole) { image.apply(event, at: whole.index) }
+    #expect(image == whole)
   }
 
   @Test("No byte of a logged secret can change unnoticed")
@@ -59,7 +60,9 @@ import Testing
     }
   }
 
-  @Test("A verifier from before level 30 stays whole, is hidden from other families, and counts as exposed until it changes")
+  @Test(
+    "A verifier from before level 30 stays whole, is hidden from other families, and counts as exposed until it changes"
+  )
   func olderVerifier() throws {
     var fixture = try LogFixture(understands: 29)
     try fixture.append(Self.create)
@@ -72,7 +75,7 @@ import Testing
     try fixture.append(.raiseFeatureLevel(30))
     let role = try #require(fixture.leader.image.role(named: "ada")?.id)
     func isExposed() throws -> Bool? { try fixture.follower().image.roles[role]?.verifier.map(SealedText.isExposed) }
-    try fixture.append(.alterRole(role, RoleChange(canLogin: false, password: .verifier(Self.verifier))))
+    try fixture.append(.alterRole(role, RoleChange(canLogin: true, password: .verifier(Self.verifier))))
     #expect(try !contains(sent(fixture, .hashed).body) && isExposed() == true)
     try fixture.append(.alterRole(role, RoleChange(password: .verifier(Self.verifier.replacing("B", with: "C")))))
     #expect(try isExposed() == false)

@@ -71,7 +71,9 @@ import Testing
     try await withMetaCluster(1) { cluster in
       let client = try await cluster.bootstrapped()
       func role(_ name: String) -> AppendRequest {
-        AppendRequest(principal: "tester", requestID: RequestID(client: "me", sequence: 1), commands: [.createRole(RoleDraft(name: name))])
+        AppendRequest(
+          principal: "tester", requestID: RequestID(client: "me", sequence: 1),
+          commands: [.createRole(RoleDraft(name: name))])
       }
       let first = try await client.append(role("a"))
       #expect(await rejection(client, role("b"))?.sqlState.rawValue == "08P01")

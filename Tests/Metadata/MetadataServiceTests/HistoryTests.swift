@@ -90,6 +90,7 @@ import Testing
       _ = try await cluster.nodes[0]?.takeSnapshot()
       let snapshot = client.image.index
       let atSnapshot = client.image
+      try await cluster.awaitEmptyArchive()
       for number in 0..<5 { _ = try await client.append([.setSetting(name: "m", value: "\(number)")]) }
       let error = await #expect(throws: MetadataError.self) { try await client.image(at: .index(3)) }
       guard case .compacted(let text) = error else {

@@ -129,6 +129,14 @@ final class MetaCluster {
     return client
   }
 
+  /// Waits until the first node has pruned what its last snapshot has dropped from the log.
+  func awaitEmptyArchive() async throws {
+    let folder = directory + "/meta1/metadata"
+    try await eventually {
+      FileSystem.exists(folder + "/chronicle/through") && (try? FileSystem.list(folder + "/log/archive")) == []
+    }
+  }
+
   func eventually(_ condition: @LoopActor () -> Bool) async throws {
     let deadline = Loop.now + 60_000_000_000
     while !condition() {

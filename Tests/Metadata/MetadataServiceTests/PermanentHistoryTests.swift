@@ -3,6 +3,8 @@ import Metadata
 import MetadataAudit
 import MetadataClient
 import MetadataService
+import MetadataWire
+import ProtocolMetadata
 import TestChance
 import Testing
 
@@ -24,7 +26,9 @@ import Testing
     try await cluster.eventually { cluster.nodes.allSatisfy { $0 == nil || $0?.image.index == client.image.index } }
     for (node, endpoint) in zip(cluster.nodes, cluster.endpoints) {
       guard try await node?.takeSnapshot() != nil else { continue }
-      for _ in 0..<600 where try await client.logStatus(endpoint).provableFirstIndex <= index + 20 { try await loopSleep(milliseconds: 50) }
+      for _ in 0..<600 where try await client.logStatus(endpoint).provableFirstIndex <= index + 20 {
+        try await loopSleep(milliseconds: 50)
+      }
       #expect(try await client.logStatus(endpoint).provableFirstIndex > index + 20)
     }
     return index
@@ -38,7 +42,7 @@ import Testing
 
   private func chronicleFiles(_ cluster: MetaCluster, node: Int = 1) throws -> [String] {
     let folder = "\(cluster.directory)/meta\(node)/metadata/chronicle"
-    return try FileSystem.list(folder).sorted().map { folder + "/" + $0 }
+    return try FileSystem.list(folder).filter { $0.hasSuffix(".records") }.sorted().map { folder + "/" + $0 }
   }
 
   @Test("A definition is found and proved after the routine records and tree nodes around it are gone")
@@ -55,11 +59,12 @@ import Testing
         await #expect(throws: MetadataError.self) { try await client.proof(of: tables[0]) }
         #expect(try await client.proof(of: tables[0], isPermanent: true).head.root == client.image.permanent.tree.root)
         #expect(try await client.consistency(from: 3, isPermanent: true).first.root == head.head.permanentRoot)
-        #expect(try await client.image(at: .index(tables[0] + 5), allowsPruned: true).tables.values.map(\.name) == ["a"])
+        #expect(
+          try await client.image(at: .index(tables[0] + 5), allowsPruned: true).tables.values.map(\.name) == ["a"])
         #expect(try await client.verify(cluster.endpoints[0], through: client.image.index).findings == [])
         await cluster.stop(0)
         try await cluster.start(0)
-        try await cluster.eventually { cluster.leader != nil }
+        try await client.catchUp(timeoutMilliseconds: 60_000)
       }
       #expect(try FileSystem.list(cluster.directory + "/meta1/metadata").count { $0.hasPrefix("record-tree") } < 6)
     }
@@ -99,11 +104,55 @@ import Testing
       var found: [UInt64]?
       for _ in 0..<300 where found == nil {
         try await loopSleep(milliseconds: 100)
-        let parts = try? await MetadataClient.chronicleParts(.with { $0.throughIndex = client.image.index }, on: cluster.channel(2))
+        let parts = try? await MetadataClient.chronicleParts(
+          .with { $0.throughIndex = client.image.index }, on: cluster.channel(2))
         found = parts?.flatMap(\.records).map(\.index)
       }
       #expect(found == expected)
       #expect(try await client.verify(cluster.endpoints[2], through: client.image.index).findings == [])
+    }
+  }
+
+  @Test("Files that disappear under a running node are missed by searches, and an invented record fails")
+  func removedAndAdded() async throws {
+    try await withMetaCluster(1, keptEntries: 10, adjust: Self.small) { cluster in
+      let client = try await cluster.bootstrapped()
+      try await bury("a", cluster, client)
+      #expect(try await definitions(client).count == 2)
+      #expect(try await client.chronicle(after: .max).isEmpty)
+      let path = try #require(try chronicleFiles(cluster).first)
+      var part = try Kunlog_Metadata_V1_ChroniclePart(serializedBytes: FileSystem.read(path))
+      let body = [UInt8](part.records[0].body)
+      part.records.insert(
+        .init(index: 1, term: 1, hash: RecordHash.of(index: 1, term: 1, body: body), body: body), at: 0)
+      try FileSystem.write(path, try part.serializedBytes())
+      #expect(
+        try await client.verify(cluster.endpoints[0], through: client.image.index).findings.map(\.recordIndex) == [1])
+      await #expect(throws: MetadataError.self) { try await client.chronicle() }
+      try FileSystem.remove(path)
+      await #expect(throws: MetadataError.self) { try await definitions(client) }
+    }
+  }
+
+  @Test("No permanent record is lost while the archive's folder is missing and the backlog overflows")
+  func missingFolder() async throws {
+    let folder = "/tmp/kunlog-archive-\(UInt64.random(in: 0...UInt64.max))"
+    try FileSystem.createDirectory(folder)
+    defer { for path in [folder, folder + ".away"] { try? FileSystem.remove(path) } }
+    let adjust = { (configuration: inout MetaNodeConfiguration) in
+      (configuration.segmentBytes, configuration.archiveFolder, configuration.archiveBacklogBytes) = (4096, folder, 1)
+    }
+    try await withMetaCluster(1, keptEntries: 10, adjust: adjust) { cluster in
+      let client = try await cluster.bootstrapped()
+      try await HistoryTests.fill(cluster, client, records: 100)
+      try await cluster.awaitEmptyArchive()
+      try FileSystem.rename(folder, folder + ".away")
+      try await HistoryTests.fill(cluster, client, records: 100)
+      try await cluster.eventually {
+        (try? chronicleFiles(cluster))?.contains { $0.contains(/\/(1[5-9]|20)[0-9]\.records/) } == true
+      }
+      try await cluster.awaitEmptyArchive()
+      #expect(try await definitions(client).count == 201)
     }
   }
 
@@ -115,7 +164,7 @@ import Testing
       await cluster.stop(0)
       for path in try chronicleFiles(cluster) { try FileSystem.remove(path) }
       try await cluster.start(0)
-      try await cluster.eventually { cluster.leader != nil }
+      try await client.catchUp(timeoutMilliseconds: 60_000)
       let findings = try await client.verify(cluster.endpoints[0], through: client.image.index).findings
       #expect(findings.map(\.what) == ["2 permanent records are missing"])
       await #expect(throws: MetadataError.self) { try await definitions(client) }
@@ -146,7 +195,7 @@ import Testing
       await cluster.stop(0)
       try FileSystem.remove(cluster.directory + "/meta1/metadata/record-tree")
       try await cluster.start(0)
-      try await cluster.eventually { cluster.leader != nil }
+      try await client.catchUp(timeoutMilliseconds: 60_000)
       #expect(try await client.chronicle().first?.isUnproved == true)
     }
   }

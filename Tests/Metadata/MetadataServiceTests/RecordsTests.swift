@@ -171,6 +171,7 @@ import Testing
       let client = try await cluster.bootstrapped()
       for number in 0..<100 { _ = try await client.append([.setSetting(name: "n", value: "\(number)")]) }
       _ = try await cluster.nodes[0]?.takeSnapshot()
+      try await cluster.awaitEmptyArchive()
       // The records in memory would still do: after a restart there are none.
       await cluster.stop(0)
       try await cluster.start(0)

@@ -52,7 +52,7 @@ struct AppendCodingTests {
       }
     }
     #expect(
-      Mirror(reflecting: AppendRequest(principal: "", commands: [])).children.count == 9,
+      Mirror(reflecting: AppendRequest(principal: "", commands: [])).children.count == 10,
       "write the new field in AppendMessage")
   }
 

@@ -51,7 +51,8 @@ struct PasswordMaskTests {
       events: [stated("GRANT ALL ON a.* TO b IDENTIFIED BY 'secret'")]
     ).encoded()
     let hash = RecordHash.of(index: 7, term: 1, body: body)
-    var sealed = try Kunlog_Metadata_V1_SealedRecord(index: 7, term: 1, hash: hash, body: body).disclosed(.withoutPasswords)
+    var sealed = try Kunlog_Metadata_V1_SealedRecord(index: 7, term: 1, hash: hash, body: body).disclosed(
+      .withoutPasswords)
     let record = try sealed.opened()
     #expect(record.hash == hash && record.previousIndex == 6 && record.holdsPassword)
     #expect(record.events == [stated("GRANT ALL ON a.* TO b IDENTIFIED [hidden]")])

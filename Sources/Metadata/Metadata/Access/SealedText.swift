@@ -51,7 +51,7 @@ package enum SealedText {
 }
 
 extension Event {
-  /// The event with other verifiers and private keys; nil if none changes.
+  /// The event with other verifiers and private keys; nil if none changes. The definitions of transactions have none.
   /// - Parameter transform: gets each with its role, if it has one.
   package func mappingSecrets(_ transform: (String, ObjectID?) -> String) -> Event? {
     switch self {
@@ -63,8 +63,6 @@ extension Event {
     case .settingChanged(SigningKeys.secretName, let old?):
       guard case let new = transform(old, nil), new != old else { return nil }
       return .settingChanged(name: SigningKeys.secretName, value: new)
-    case .transaction(.definitionsAdded(let id, let events)):
-      return events.mappingSecrets(transform).map { .transaction(.definitionsAdded(id, $0)) }
     default: return nil
     }
   }
@@ -96,24 +94,26 @@ extension [Event] {
 extension Image {
   /// The image with other verifiers and private keys.
   package func mappingSecrets(_ transform: (String, ObjectID?) -> String) -> Image {
-    var image = mappingOpenDefinitions { $0.mappingSecrets(transform) }
+    var image = self
     for role in roles.values { image.roles[role.id]?.verifier = role.verifier.map { transform($0, role.id) } }
     if let key = settings[SigningKeys.secretName] { image.settings[SigningKeys.secretName] = transform(key, nil) }
     return image
   }
 
-  /// Whether it has seals without their secrets, so that a backup of it would lose passwords.
-  package var lacksSecrets: Bool { roles.values.contains { $0.verifier.map { SealedText.opened($0) == nil } ?? false } }
-
-  /// - Parameter transform: returns nil to keep an event.
-  func mappingOpenDefinitions(_ transform: (Event) -> Event?) -> Image {
-    var image = self
-    for (id, definitions) in transactions.definitions
-    where definitions.steps.contains(where: { $0.events.contains { transform($0) != nil } }) {
-      var mapped = TransactionDefinitions()
-      for step in definitions.steps { mapped.add(step.events.map { transform($0) ?? $0 }, at: step.index) }
-      image.transactions.definitions[id] = mapped
+  /// Whether it has seals without their secrets, so that a backup of it would lose passwords or the signing key.
+  package var lacksSecrets: Bool {
+    (roles.values.map(\.verifier) + [settings[SigningKeys.secretName]]).contains {
+      $0.map { SealedText.opened($0) == nil } ?? false
     }
-    return image
+  }
+
+  /// Events that give its bare seals the secrets that another image has.
+  package func events(takingSecretsOf other: Image) -> [Event] {
+    func events(of image: Image) -> [Event] {
+      image.roles.values.sorted { $0.id < $1.id }.map(Event.roleAltered)
+        + [.settingChanged(name: SigningKeys.secretName, value: image.settings[SigningKeys.secretName])]
+    }
+    let bySeal = Dictionary(events(of: other).secrets.map { (SealedText.seal(of: $0), $0) }) { first, _ in first }
+    return events(of: self).compactMap { $0.mappingSecrets { text, _ in bySeal[text] ?? text } }
   }
 }

@@ -20,7 +20,9 @@ package struct SigningKeys: Sendable, Equatable {
       self.init(publicKey: key, endorsement: endorsement)
     }
 
-    package var text: String { Base64.encode(publicKey) + (endorsement.isEmpty ? "" : " " + Base64.encode(endorsement)) }
+    package var text: String {
+      Base64.encode(publicKey) + (endorsement.isEmpty ? "" : " " + Base64.encode(endorsement))
+    }
 
     package var endorsedText: [UInt8] { Array("kunlog signing key\n\(Base64.encode(publicKey))\n".utf8) }
   }

@@ -35,7 +35,9 @@ extension Image {
     var head = LogHead(
       clusterID: clusterID, count: tree.count, recordIndex: index, chainHash: hash, root: tree.root,
       firstIndex: tree.firstIndex)
-    if permanent.firstIndex > 0 { (head.permanentCount, head.permanentRoot) = (permanent.tree.count, permanent.tree.root) }
+    if permanent.firstIndex > 0 {
+      (head.permanentCount, head.permanentRoot) = (permanent.tree.count, permanent.tree.root)
+    }
     return head
   }
 }

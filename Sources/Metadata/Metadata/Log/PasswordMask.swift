@@ -114,5 +114,14 @@ extension Record {
 
 extension Image {
   /// The image without the passwords in the statements of open transactions.
-  package var masked: Image { mappingOpenDefinitions(\.masked) }
+  package var masked: Image {
+    var image = self
+    for (id, definitions) in transactions.definitions
+    where definitions.steps.contains(where: { $0.events.contains { $0.masked != nil } }) {
+      var masked = TransactionDefinitions()
+      for step in definitions.steps { masked.add(step.events.map { $0.masked ?? $0 }, at: step.index) }
+      image.transactions.definitions[id] = masked
+    }
+    return image
+  }
 }

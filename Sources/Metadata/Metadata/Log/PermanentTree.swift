@@ -19,7 +19,9 @@ package struct PermanentTree: Sendable, Equatable {
 
   /// Adds a permanent record, before it is added to the tree of all records.
   mutating func append(_ record: Record, before all: inout RecordTree) {
-    let restarts = record.events.contains { if case .settingChanged(Self.restartSetting, _) = $0 { true } else { false } }
+    let restarts = record.events.contains {
+      if case .settingChanged(Self.restartSetting, _) = $0 { true } else { false }
+    }
     if firstIndex == 0 || restarts {
       self = PermanentTree(RecordTree(), firstIndex: record.index, olderCount: all.count, olderRoot: all.root)
       tree.append(index: 0, hash: olderRoot)
@@ -56,7 +58,9 @@ package struct PermanentLeaves: Sendable {
 
   /// Why these are not the tree's leaves; nil if they are.
   package func difference(from permanent: PermanentTree) -> String? {
-    guard permanent.firstIndex > 0, tree.peaks != permanent.tree.peaks || count != permanent.tree.count else { return nil }
+    guard permanent.firstIndex > 0, tree.peaks != permanent.tree.peaks || count != permanent.tree.count else {
+      return nil
+    }
     return count < permanent.tree.count
       ? "\(permanent.tree.count - count) permanent records are missing" : "a permanent record was changed or added"
   }
@@ -98,7 +102,8 @@ extension [Event] {
   package var areRoutine: Bool {
     allSatisfy {
       switch $0 {
-      case .transaction, .sequenceReserved, .migration(.progressed), .stream(.slotAdvanced), .stream(.importProgressed): true
+      case .transaction, .sequenceReserved, .migration(.progressed), .stream(.slotAdvanced), .stream(.importProgressed):
+        true
       default: false
       }
     }

@@ -45,7 +45,8 @@ struct ClusterDecider {
       try checkSigningKey(name, value)
     } else if name == PermanentTree.restartSetting {
       try decision.require(FeatureLevel.audits, "permanent records")
-    } else if name.hasPrefix(AccessToken.settingsPrefix), let value, AccessToken(settingName: name, value: value) == nil {
+    } else if name.hasPrefix(AccessToken.settingsPrefix), let value, AccessToken(settingName: name, value: value) == nil
+    {
       // Whatever this was meant to be, it must not stay in the log forever: it may be a secret.
       throw Rejection(
         .invalidParameterValue, "the setting \"\(name)\" holds no digest of a token",

@@ -24,6 +24,7 @@ struct ArrivalIndexes {
     (self.id, self.table, self.indexes, self.generation, self.engine) = (id, table, indexes, generation, engine)
   }
 
+  /// - Parameter bytes: of the rows of one tablet or piece.
   func creation(forBytes bytes: UInt64) -> TabletChange {
     let isLate = engine.isDurable && bytes >= Self.smallestBytes
     return .create(id, table, indexes: indexes.filter { $0.isRowKey || !isLate }, generation: generation)

@@ -128,6 +128,7 @@ final class MoveTarget {
     async throws(RPCError) -> ArrivalIndexes
   {
     let migration = desk.migration
+    let pieces = migration.plan.options.reshaping?.products.map(\.tabletID) ?? []
     do {
       let indexes = try ArrivalIndexes(
         TabletChangeCoding.create(migration.arrivingTablet, first.tablet), machine.engine)
@@ -135,9 +136,10 @@ final class MoveTarget {
       guard isCurrent(migration) else { throw MoveFailure("the attempt is over") }
       try await desk.propose(
         .begin(
-          indexes.creation(forBytes: snapshot.lengthBytes), sourceIndex: snapshot.shardIndex, logFrom: first.logFrom,
+          indexes.creation(forBytes: snapshot.lengthBytes / UInt64(max(1, pieces.count))),
+          sourceIndex: snapshot.shardIndex, logFrom: first.logFrom,
           checksum: snapshot.checksum, metadataIndex: feed.image.index,
-          pieces: migration.plan.options.reshaping?.products.map(\.tabletID) ?? []))
+          pieces: pieces))
       try await desk.settled()
       return indexes
     } catch {

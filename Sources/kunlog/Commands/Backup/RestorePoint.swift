@@ -123,5 +123,6 @@ struct RestorePoint {
     } entries: {
       try (cut.isReached ? nil : read(&later)).map { try entries($0).flatMap { try cut.admit($0) } }
     }
+    try FileSystem.atomicReplace(node.restoredFeatureLevelPath, Array("\(contents.image.featureLevel)".utf8))
   }
 }

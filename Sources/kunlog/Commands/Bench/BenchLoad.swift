@@ -32,7 +32,8 @@ struct BenchLoad: AsyncParsableCommand {
   @Flag(name: .long, help: "Send all appends on one stream, instead of one call for each (Kunlog only).")
   var stream = false
 
-  @Option(name: .long, help: "Append routine records, which reserve values of the sequence with this oid (Kunlog only).")
+  @Option(
+    name: .long, help: "Append routine records, which reserve values of the sequence with this oid (Kunlog only).")
   var sequence: UInt32?
 
   @Option(name: .long, help: "Operations to carry out, however long they take; 0: as many as the time allows.")
@@ -99,7 +100,9 @@ private final class LoadRun {
     self.options = options
     self.member = member
     (operation, isPaced, total) = (options.operation, options.rate > 0, options.total)
-    append = BenchAppend(writer: 0, valueBytes: options.valueBytes, events: options.events, isStreamed: options.stream, sequence: options.sequence)
+    append = BenchAppend(
+      writer: 0, valueBytes: options.valueBytes, events: options.events, isStreamed: options.stream,
+      sequence: options.sequence)
   }
 
   struct Report: Encodable {

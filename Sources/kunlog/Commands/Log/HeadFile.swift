@@ -34,7 +34,9 @@ struct HeadFile: Codable, Equatable {
     clusterID = ByteaText.hexadecimal(head.clusterID.rawValue)
     (count, recordIndex, firstIndex) = (head.count, head.recordIndex, head.firstIndex)
     (chainHash, root) = (head.chainHash.description, head.root.description)
-    if head.permanentCount > 0 { (permanentCount, permanentRoot) = (head.permanentCount, head.permanentRoot.description) }
+    if head.permanentCount > 0 {
+      (permanentCount, permanentRoot) = (head.permanentCount, head.permanentRoot.description)
+    }
   }
 
   init(_ signed: SignedHead) {
@@ -44,7 +46,8 @@ struct HeadFile: Codable, Equatable {
 
   /// nil if it has no signature, or a hash is malformed.
   var signed: SignedHead? {
-    guard let checkpoint, let key, let permanentCount, let cluster = Self.bytes(clusterID), let chain = Self.hash(chainHash),
+    guard let checkpoint, let key, let permanentCount, let cluster = Self.bytes(clusterID),
+      let chain = Self.hash(chainHash),
       let root = Self.hash(root), let permanentRoot = permanentRoot.flatMap(Self.hash)
     else { return nil }
     var head = LogHead(
@@ -66,7 +69,9 @@ struct HeadFile: Codable, Equatable {
   }
 
   /// - Parameter head: of the permanent tree, as in a proof.
-  func hasPermanentRecords(of head: LogHead) -> Bool { permanentCount == head.count && permanentRoot == head.root.description }
+  func hasPermanentRecords(of head: LogHead) -> Bool {
+    permanentCount == head.count && permanentRoot == head.root.description
+  }
 
   /// Reads a file written by `kunlog log head --json`, and checks its signature.
   static func read(_ path: String) throws -> HeadFile {

@@ -77,7 +77,8 @@ struct HistoryExport {
     }
     let decoder = JSONDecoder()
     guard let end = lines.popLast().flatMap({ try? decoder.decode(End.self, from: $0) }), let head = end.head.signed,
-      let olderRoot = HeadFile.hash(end.olderRoot), lines.indices.contains(end.olderRecords + 1)
+      let olderRoot = HeadFile.hash(end.olderRoot), (0..<lines.count).contains(end.olderRecords),
+      end.olderCount > 0 || end.olderRecords == 0
     else { throw damaged("its end is cut off or changed") }
     (self.head, keys) = (head, end.keys.compactMap(SigningKeys.Key.init))
     leaves = PermanentLeaves(
@@ -117,12 +118,15 @@ struct HistoryExport {
           + "kunlog log verify --head FILE")
     }
     guard earlier.head.permanentCount <= leaves.count else { throw failure("it ends before the given head") }
-    guard earlier.head.permanentCount > 0, leaves.root(count: earlier.head.permanentCount) == earlier.head.permanentRoot else {
+    guard earlier.head.permanentCount > 0, leaves.root(count: earlier.head.permanentCount) == earlier.head.permanentRoot
+    else {
       throw failure("its records differ from those of the given head")
     }
     let later = keys.drop { $0.publicKey != earlier.publicKey }
     guard !later.isEmpty,
-      zip(later, later.dropFirst()).allSatisfy({ Ed25519.isValid($1.endorsement, of: $1.endorsedText, publicKey: $0.publicKey) })
+      zip(later, later.dropFirst()).allSatisfy({
+        Ed25519.isValid($1.endorsement, of: $1.endorsedText, publicKey: $0.publicKey)
+      })
     else { throw failure("the key of the given head has not endorsed the key that has signed it") }
   }
 

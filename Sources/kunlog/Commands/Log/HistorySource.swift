@@ -17,7 +17,8 @@ struct HistoryOptions: ParsableArguments {
 
   /// The verified export that `--data` names; nil if it names no file.
   func export() throws -> HistoryExport? {
-    guard let path = cluster.data, cluster.endpoints == nil, FileSystem.exists(path), !FileSystem.isDirectory(path) else {
+    guard let path = cluster.data, cluster.endpoints == nil, FileSystem.exists(path), !FileSystem.isDirectory(path)
+    else {
       return nil
     }
     let export = try HistoryExport(path: path)

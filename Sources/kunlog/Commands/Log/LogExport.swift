@@ -41,7 +41,9 @@ struct LogExport: AsyncParsableCommand {
     guard jsonl != (sqlite != nil) || isSigned else {
       throw ValidationError("Specify either --sqlite FILE or --jsonl [FILE], or only a FILE for a signed export.")
     }
-    guard to == nil || !isSigned else { throw ValidationError("A signed export ends with the newest record: omit --to.") }
+    guard to == nil || !isSigned else {
+      throw ValidationError("A signed export ends with the newest record: omit --to.")
+    }
     guard sqlite == nil || file == nil else {
       throw ValidationError("--sqlite already names the file: omit '\(file!)'.")
     }
@@ -76,7 +78,9 @@ struct LogExport: AsyncParsableCommand {
           isContinued = true
           return true
         }
-        if let last, records == 0, !isContinued, record.previousIndex != last.index || "\(record.previousHash)" != last.hash {
+        if let last, records == 0, !isContinued,
+          record.previousIndex != last.index || "\(record.previousHash)" != last.hash
+        {
           throw foreign(path!, "the log continues record \(record.previousIndex), the file ends with \(last.index)")
         }
         guard record.index <= end else { return false }
@@ -104,7 +108,8 @@ struct LogExport: AsyncParsableCommand {
   @LoopActor
   private func writeSigned(to path: String, _ client: MetadataClient) async throws {
     guard !FileSystem.exists(path) else { throw CommandFailure(description: "\(path) exists. Name a new file.") }
-    try FileSystem.atomicReplace(path, try HistoryExport.bytes(of: try await client.chronicleParts(.with { $0.isExport = true })))
+    try FileSystem.atomicReplace(
+      path, try HistoryExport.bytes(of: try await client.chronicleParts(.with { $0.isExport = true })))
     let export = try HistoryExport(path: path)
     LogHistory.warn(ofPasswordsIn: export.records.filter(\.holdsPassword).map(\.index))
     print("\(export.records.count) permanent records: \(path) reaches index \(export.head.head.recordIndex)")

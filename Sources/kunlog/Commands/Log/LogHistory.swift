@@ -60,7 +60,9 @@ enum LogHistory {
     _ body: @LoopActor (_ shown: Record, _ logged: Record) throws -> Bool
   ) async throws {
     let display = Display()
-    try await readWithChronicle(client, tls: tls, from: from, isQuiet: isQuiet) { try body(await display.shown($0, client), $0) }
+    try await readWithChronicle(client, tls: tls, from: from, isQuiet: isQuiet) {
+      try body(await display.shown($0, client), $0)
+    }
   }
 
   /// Like `readLogged`, but it begins with the permanent records among those that are pruned.
@@ -75,7 +77,8 @@ enum LogHistory {
         let kept = try await client.chronicle(after: after, through: record.previousIndex)
         if !isQuiet {
           StandardStream.error.write(
-            "records up to \(record.previousIndex) are not kept any more\(kept.isEmpty ? "" : ", except the permanent ones")\n")
+            "records up to \(record.previousIndex) are not kept any more\(kept.isEmpty ? "" : ", except the permanent ones")\n"
+          )
         }
         for old in kept where try await !body(old) { return false }
       }

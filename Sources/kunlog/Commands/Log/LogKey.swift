@@ -28,7 +28,8 @@ struct LogKey: AsyncParsableCommand {
     if rotate { _ = try await client.append(SigningKeys(client.image).rotation()) }
     let keys = SigningKeys(client.image).all.map { Base64.encode($0.publicKey) }
     guard !keys.isEmpty else {
-      throw CommandFailure(description: "Signed heads need feature level \(FeatureLevel.audits): kunlog cluster upgrade")
+      throw CommandFailure(
+        description: "Signed heads need feature level \(FeatureLevel.audits): kunlog cluster upgrade")
     }
     print(json ? JSONOutput.text(["keys": keys]) : keys.joined(separator: "\n"))
   }

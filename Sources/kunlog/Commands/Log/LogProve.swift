@@ -61,7 +61,9 @@ struct LogProve: AsyncParsableCommand {
 
   /// The file repeats the given heads, because one from before a restore names the cluster of that time.
   @LoopActor
-  private func prove(_ client: MetadataClient, _ earlier: HeadFile?, _ wanted: HeadFile?, isPermanent: Bool) async throws {
+  private func prove(_ client: MetadataClient, _ earlier: HeadFile?, _ wanted: HeadFile?, isPermanent: Bool)
+    async throws
+  {
     func count(_ head: HeadFile?) -> UInt64? { isPermanent ? head?.permanentCount : head?.count }
     if let index {
       let proof = try await client.proof(of: index, count: count(wanted), isPermanent: isPermanent)
@@ -83,7 +85,9 @@ struct LogProve: AsyncParsableCommand {
   }
 
   private static func check(_ wanted: HeadFile?, is head: LogHead, _ isPermanent: Bool) throws {
-    guard let wanted, !(isPermanent ? wanted.hasPermanentRecords(of: head) : wanted.hasRecords(of: head)) else { return }
+    guard let wanted, !(isPermanent ? wanted.hasPermanentRecords(of: head) : wanted.hasRecords(of: head)) else {
+      return
+    }
     throw LogDamaged(
       description: """
         The cluster's log does not match the given head: with \(head.count) records its root is \(head.root), \

@@ -7,7 +7,8 @@ import MetadataClient
 /// `kunlog log restart`.
 struct LogRestart: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "restart", abstract: "Begin a new permanent history, after all meta nodes have lost records of the old one.",
+    commandName: "restart",
+    abstract: "Begin a new permanent history, after all meta nodes have lost records of the old one.",
     discussion: """
       The remaining records stay. Heads that auditors have kept no longer match exports, so give them a new one. Needs \
       the admin role.

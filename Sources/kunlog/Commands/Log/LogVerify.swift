@@ -116,7 +116,8 @@ struct LogVerify: AsyncParsableCommand {
     if let problem = await wanted?.difference(from: client) {
       report.problems.append(problem)
     } else if let wanted, wanted.clusterID != client.image.clusterID?.hexadecimal {
-      report.remarks.append("the head names cluster \(wanted.clusterID); this cluster continues its log, as it does after a restore")
+      report.remarks.append(
+        "the head names cluster \(wanted.clusterID); this cluster continues its log, as it does after a restore")
     }
     let members = client.image.nodes.values.filter { $0.role == .meta }.sorted { $0.id < $1.id }
     var endpoints = members.map { (name: $0.name, endpoint: MetadataEndpoint(host: $0.host, port: $0.port)) }

@@ -45,7 +45,8 @@ struct PastImage: Sendable {
       guard case .compacted = error else { throw error }
     }
     let image = try await client.image(at: moment, allowsPruned: true)
-    StandardStream.error.write("note: the routine records of that time are pruned, so sequences and transactions may differ\n")
+    StandardStream.error.write(
+      "note: the routine records of that time are pruned, so sequences and transactions may differ\n")
     return image
   }
 }

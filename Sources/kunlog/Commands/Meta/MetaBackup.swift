@@ -45,7 +45,7 @@ struct MetaBackup: AsyncParsableCommand {
     }
     if image.lacksSecrets {
       StandardStream.error.write(
-        "warning: this backup lacks passwords, because only an admin may read them. "
+        "warning: this backup lacks passwords and the signing key, because only an admin may read them. "
           + "After a restore, set each with: kunlog access password ROLE\n")
     }
     let path = self.path(image)

@@ -39,7 +39,9 @@ struct MetaRun: RoleCommand {
   )
   var archive: String?
 
-  @Option(name: .long, help: "How many days routine records stay in the archive (default: 7; no limit with --archive-mb all).")
+  @Option(
+    name: .long, help: "How many days routine records stay in the archive (default: 7; no limit with --archive-mb all)."
+  )
   var archiveDays: Int?
 
   @Option(

@@ -26,6 +26,7 @@ struct RebuildPlan {
   init?(backup: MetadataBackup.Contents?, copy: ShardSurvey.Copy?) {
     if let backup, backup.image.index >= copy?.image.index ?? 0 {
       (contents, later) = (backup, [])
+      events = copy.map { backup.image.events(takingSecretsOf: $0.image) } ?? []
       return
     }
     guard let copy, let clusterID = copy.image.clusterID else { return nil }
@@ -41,8 +42,12 @@ struct RebuildPlan {
       term: max(copy.records.last?.record.term ?? 1, backup?.header.term ?? 1),
       historyAfter: later == nil ? nil : backup?.header.historyAfter, timeMicroseconds: Loop.wallClockMicroseconds(),
       principal: "rebuild")
+    // Only an admin's backup has the secrets.
+    events = image.events(takingSecretsOf: copy.image)
     contents = MetadataBackup.Contents(header: header, image: image)
-    (contents.chronicle, contents.lacksPermanentRecords) = (backup?.chronicle ?? [], backup?.lacksPermanentRecords ?? false)
+    (contents.chronicle, contents.lacksPermanentRecords) = (
+      backup?.chronicle ?? [], backup?.lacksPermanentRecords ?? false
+    )
   }
 
   /// What does not survive the rebuild, a sentence for each.
@@ -53,7 +58,11 @@ struct RebuildPlan {
     }
     let imports = image.streams.sortedImports.filter { !$0.phase.hasEnded }.map { "Import \($0.plan.name) ends." }
     let first = contents.header.historyAfter ?? image.index
-    return leftOutNotices + slots + imports
+    var rebuilt = image
+    for event in events { rebuilt.apply(event, at: index) }
+    let secrets =
+      rebuilt.lacksSecrets ? ["Passwords or the signing key are lost, because the backup is not an admin's."] : []
+    return leftOutNotices + slots + imports + secrets
       + archives.filter { $0.metadataIndex < first || $0.metadataIndex > image.index }.map {
         "The archive of \($0.name) ends at record \($0.metadataIndex), which the new log does not continue. "
           + "No moment between that and the next backup can be restored."

@@ -67,7 +67,11 @@ final class MigrationWatch {
     if migration.phase == .snapshotTaken, let snapshot = migration.snapshot {
       line += ", \(snapshot.lengthBytes) bytes"
     }
-    if let progress = migration.progress { line += ", " + text(progress) }
+    if let progress = migration.progress {
+      let hasRows =
+        migration.phase == .snapshotTaken && progress.totalBytes > 0 && progress.bytes >= progress.totalBytes
+      line += ", " + (hasRows ? "all rows copied, building indexes" : text(progress))
+    }
     if migration.isResting {
       let id = migration.plan.id
       line +=

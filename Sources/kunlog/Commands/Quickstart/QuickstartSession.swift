@@ -168,7 +168,19 @@ final class QuickstartSession {
       }
     }
     try await awaitLeaders(client)
+    if access(directory.begunFile, F_OK) != 0 { try await awaitRetiredEpochs(client) }
     try await awaitPrimaries(client, areNew: hasNewShards)
+  }
+
+  /// A restored cluster serves only once the epochs of the original's compute nodes are retired.
+  private func awaitRetiredEpochs(_ client: MetadataClient) async throws {
+    let deadline = Loop.now + 30_000_000_000
+    while Loop.now < deadline, case let image = client.image,
+      !image.epochs.fences.isEmpty || image.epochs.live.contains(where: { image.nodes[$0.loop.loopOwner] == nil })
+    {
+      if isStopping { throw StopRequest() }
+      try await loopSleep(milliseconds: 20)
+    }
   }
 
   /// After a restart it gives up soon: a cluster must also start with a shard that needs repair.
