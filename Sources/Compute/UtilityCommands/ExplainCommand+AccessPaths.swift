@@ -16,7 +16,7 @@ extension ExplainCommand {
   /// The steps of SQLite's plan for the first fragment of each input.
   func accessPaths(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> [(fragment: Fragment, lines: [TabletSteps.Line])] {
+  ) async throws(AttemptFailure) -> [(fragment: Fragment, lines: [TabletSteps.Line])] {
     let fragments = Self.samples(of: plan.covered(for: parameters)?.plan ?? plan, parameters, withLookups: false)
     return zip(fragments, try await steps(of: fragments, scope)).map {
       ($0, $1.map { TabletSteps.Line(named($0.text), isNested: $0.parent != 0) })
@@ -55,16 +55,18 @@ extension ExplainCommand {
   }
 
   /// For each fragment, up to the first whose shard does not answer.
-  func steps(of fragments: [Fragment], _ scope: StatementScope) async throws(SQLError) -> [[Step]] {
+  func steps(of fragments: [Fragment], _ scope: StatementScope) async throws(AttemptFailure) -> [[Step]] {
     var paths: [[Step]] = []
     for var fragment in fragments {
       fragment.sql = "EXPLAIN QUERY PLAN " + fragment.sql
       (fragment.columnCount, fragment.rowLocks, fragment.lockWait) = (4, [], .block)
       let explained = fragment
       let steps: RowBatch
-      do throws(SQLError) { steps = try await read(explained, scope) } catch {
+      do throws(AttemptFailure) { steps = try await read(explained, scope) } catch let failure {
         // The rest of the plan is known without the shard.
-        guard error.sqlState.rawValue.hasPrefix("08") || error.sqlState == .cannotConnectNow else { throw error }
+        guard case .failed(let error) = failure,
+          error.sqlState.rawValue.hasPrefix("08") || error.sqlState == .cannotConnectNow
+        else { throw failure }
         session.report(
           .warning(.warning, "shard \(fragment.shardID) did not tell how it finds rows", detail: error.message))
         return paths
@@ -78,12 +80,12 @@ extension ExplainCommand {
     return paths
   }
 
-  private func read(_ fragment: Fragment, _ scope: StatementScope) async throws(SQLError) -> RowBatch {
-    let source = try await session.transactions.withReplanning(scope) { () throws(AttemptFailure) in
-      try await session.transactions.takeSnapshot(scope)
-      return try await session.queries.read([fragment], columnCount: fragment.columnCount, scope)
+  private func read(_ fragment: Fragment, _ scope: StatementScope) async throws(AttemptFailure) -> RowBatch {
+    try await session.transactions.takeSnapshot(scope)
+    let source = try await session.queries.read([fragment], columnCount: fragment.columnCount, scope)
+    return try await failingAsync { () throws(SQLError) in
+      try await session.queries.drain(source, fragment.columnCount, scope)
     }
-    return try await session.queries.drain(source, fragment.columnCount, scope)
   }
 
   /// The step with the names of indexes instead of their ids: `i123`, and `k123_1` for the keys of a GIN index.

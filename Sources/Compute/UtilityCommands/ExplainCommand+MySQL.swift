@@ -8,6 +8,7 @@ import SQLTree
 import SQLTypes
 import SessionCore
 import SessionModel
+import ShardClient
 
 /// EXPLAIN in MariaDB's columns.
 extension ExplainCommand {
@@ -16,12 +17,12 @@ extension ExplainCommand {
     of tree: Statement, _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], variant: String,
     _ scope: StatementScope
   )
-    async throws(SQLError) -> any RowSource
+    async throws(AttemptFailure) -> any RowSource
   {
     var rows: [TabularPlan.Row] = [
       ["id": "1", "select_type": "INSERT", "table": tree.writtenRelation?.name ?? "", "type": "ALL"]
     ]
-    if let found = try await search(of: tree, analyzed) {
+    if let found = try await failingAsync({ () throws(SQLError) in try await search(of: tree, analyzed) }) {
       let plan = found.knowing(await session.expressions.sessionValues(of: found.sessionExpressions, parameters))
       let steps = try await steps(of: Self.samples(of: plan, parameters, withLookups: true), scope)
       rows = TabularPlan(relations: plan.relations, parameters: parameters, image: session.image).rows(steps)

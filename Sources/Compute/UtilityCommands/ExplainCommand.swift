@@ -9,6 +9,7 @@ import SQLTypes
 import SessionCore
 import SessionModel
 import Settings
+import ShardClient
 import StorageModel
 import StorageWire
 
@@ -46,18 +47,23 @@ struct ExplainCommand {
     guard let (explained, values) = try await explained(inner, command, parameters), let tree = explained.tree else {
       return .rows(explanation([format.utilityStatement], format, scope))
     }
-    let (analyzed, parameters) = try await session.plans.current(explained, tree, values)
-    try session.catalog.checkAccess(analyzed.dependencies)
-    session.lockCommands.hold(analyzed.dependencies)
     if let option = options.first, option.name == MySQLParser.tabularOption {
-      return .rows(try await table(of: tree, analyzed, parameters, variant: option.value.text, scope))
+      return try await session.transactions.withReplanning(scope) { () throws(AttemptFailure) in
+        let (analyzed, parameters) = try await plan(explained, tree, values)
+        return .rows(try await table(of: tree, analyzed, parameters, variant: option.value.text, scope))
+      }
     }
-    var summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
+    var summary: [(name: String, value: String)] = []
     var paths: [(fragment: Fragment, lines: [TabletSteps.Line])] = []
-    let expressions = (analyzed.parts.map(\.statement) + [analyzed]).flatMap(\.plan.sessionExpressions)
-    findings.sessionValues = await session.expressions.sessionValues(of: expressions, parameters)
-    if case .query(let plan) = analyzed.plan {
-      paths = try await accessPaths(plan.knowing(findings.sessionValues), parameters, scope)
+    let (analyzed, parameters) = try await session.transactions.withReplanning(scope) { () throws(AttemptFailure) in
+      let (analyzed, parameters) = try await plan(explained, tree, values)
+      summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
+      let expressions = (analyzed.parts.map(\.statement) + [analyzed]).flatMap(\.plan.sessionExpressions)
+      findings.sessionValues = await session.expressions.sessionValues(of: expressions, parameters)
+      if case .query(let plan) = analyzed.plan {
+        paths = try await accessPaths(plan.knowing(findings.sessionValues), parameters, scope)
+      }
+      return (analyzed, parameters)
     }
     for (fragment, lines) in paths {
       let tablets = fragment.tablets.map { ($0.tabletID, $0.tableID) }
@@ -95,6 +101,18 @@ struct ExplainCommand {
       lines += costs.map { "\($0.name): \($0.value)" } + ["Rows: \(work.rows)"]
     }
     return .rows(self.explanation(lines + summary.map { "\($0.name): \($0.value) ms" }, .text, scope))
+  }
+
+  /// Plans for the routes that are known now.
+  private func plan(_ command: PreparedCommand, _ tree: Statement, _ values: [StoredValue])
+    async throws(AttemptFailure) -> (AnalyzedStatement, [StoredValue])
+  {
+    try await failingAsync { () throws(SQLError) in
+      let (analyzed, parameters) = try await session.plans.current(command, tree, values)
+      try session.catalog.checkAccess(analyzed.dependencies)
+      session.lockCommands.hold(analyzed.dependencies)
+      return (analyzed, parameters)
+    }
   }
 
   /// The query or write that the statement runs, with its parameters; nil if it has no plan.

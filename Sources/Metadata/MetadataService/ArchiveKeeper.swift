@@ -116,7 +116,7 @@ final class ArchiveKeeper {
       defer { isBusy = false }
       while let replica = runningReplica,
         let outcome = try? await worker.run({ [released, now] in Self.keep(configuration, released: released, now: now)
-          })
+        })
       {
         take(outcome)
         if let last = outcome.unchronicled {

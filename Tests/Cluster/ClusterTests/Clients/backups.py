@@ -29,6 +29,7 @@ def restored(*options):
         with connect(port + 20) as copy:
             yield copy
         run(kunlog, "log", "verify", "--data", place)
+        assert "no page checksums" not in run(kunlog, "shard", "verify", "--data", place)
         run(kunlog, "backup", "create", *HERE, "--data", place, status=1, says="another cluster")
     finally:
         run(kunlog, "quickstart", "stop", "--data", place)
