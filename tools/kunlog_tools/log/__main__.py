@@ -22,7 +22,7 @@ def main() -> int:
     parser = argparse.ArgumentParser("tools/check-log", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add_kunlog_option(parser)
     parser.add_argument("--only", choices=["auditor", "router"])
-    parser.add_argument("--routine", type=int, default=180_000, help="routine records")
+    parser.add_argument("--routine", type=int, default=250_000, help="routine records")
     parser.add_argument("--definitions", type=int, default=40)
     parser.add_argument("--changes", type=int, default=60, help="changed bytes for each kind of file")
     parser.add_argument("--keys", type=int, default=200, help="keys of each type")
