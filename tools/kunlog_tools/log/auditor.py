@@ -43,7 +43,8 @@ class Node:
         self.program, self.folder, self.address = program, folder, f"127.0.0.1:{free_ports(1)[0]}"
         self.access = ["--endpoints", self.address, "--authority", f"{folder}/ca/ca.pem"]
         self.access += ["--certificate", f"{folder}/ca/auditor.pem", "--key", f"{folder}/ca/auditor.key"]
-        for words in "init-ca", "node --role meta --name meta-1 --node-id 1 --host 127.0.0.1", "operator --name auditor --role admin":
+        meta = "node --role meta --name meta-1 --node-id 1 --host 127.0.0.1"
+        for words in "init-ca", meta, "operator --name auditor --role admin":
             self.offline("cert", *words.split(), "--directory", "ca")
 
     def offline(self, *words: str) -> str:
@@ -60,7 +61,8 @@ class Node:
     def running(self, data: str, cluster: str) -> Iterator[float]:
         """Yields the seconds until it has answered."""
         words = f"meta run --name meta-1 --node-id 1 --cluster-id {cluster} --listen {self.address} --member 1={self.address}"
-        words += f" --certificate ca/meta-1.pem --key ca/meta-1.key --authority ca/ca.pem --data {data} --archive-mb 0 --snapshot-mb 4"
+        words += " --certificate ca/meta-1.pem --key ca/meta-1.key --authority ca/ca.pem"
+        words += f" --data {data} --archive-mb 0 --snapshot-mb 4"
         began = time.monotonic()
         with (self.folder / "meta.log").open("ab") as log:
             process = subprocess.Popen([self.program, *words.split()], cwd=self.folder, stderr=log, preexec_fn=end_with_parent)
@@ -141,11 +143,13 @@ def check_forgeries(node: Node, given: argparse.Namespace) -> None:
         (node.folder / "forged.json").write_bytes(forged_head)
         result = subprocess.run(show, cwd=node.folder, capture_output=True, check=False)
         require(result.returncode >= 0, f"forgery {number} ends the program with a signal")
-        require(not result.stdout if result.returncode else number >= 5 and result.stdout.decode() == expected, f"forgery {number} passes")
+        harmless = number >= 5 and result.stdout.decode() == expected
+        require(not result.stdout if result.returncode else harmless, f"forgery {number} passes")
         refused += result.returncode != 0
         if number < 5:
             example = [sys.executable, str(EXAMPLES / "verify-export.py"), "forged", "forged.json"]
-            require(subprocess.run(example, cwd=node.folder, capture_output=True, check=False).returncode, f"the example passes {number}")
+            status = subprocess.run(example, cwd=node.folder, capture_output=True, check=False).returncode
+            require(status, f"the example passes {number}")
     print(f"{refused} of {2 * given.changes + 5} forgeries are refused, and the others change no output")
 
 

@@ -42,7 +42,8 @@ class Router:
         command = [sys.executable, "-B", str(ROOT / "examples/python/router.py"), "--endpoints", endpoints]
         command += ["--authority", f"{folder}/ca.pem", "--certificate", f"{folder}/operator.pem", "--key", f"{folder}/operator.key"]
         self.process = subprocess.Popen(
-            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, preexec_fn=end_with_parent)
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True,
+            preexec_fn=end_with_parent)
 
     def ask(self, table: str, key: str | None) -> list[str]:
         """The record, tablet, shard and leader."""
@@ -65,7 +66,8 @@ def compare(connection: psycopg.Connection, router: Router, table: str) -> None:
 
     def agrees(key: str | None) -> bool:
         condition = sql.SQL("IS NULL") if key is None else sql.SQL("= {}").format(key)
-        plan = str(connection.execute(sql.SQL("EXPLAIN SELECT n FROM {} WHERE k {}").format(name, condition), prepare=False).fetchall())
+        explain = sql.SQL("EXPLAIN SELECT n FROM {} WHERE k {}").format(name, condition)
+        plan = str(connection.execute(explain, prepare=False).fetchall())
         planned = [f"tablet {n}" for n in re.findall(r'FROM "t(\d+)"', plan)] + re.findall(r"on (shard \d+)", plan)
         if (answer := router.ask(table, key)[1:3]) != planned:
             raise Failure(f"{table}: the router names {answer} for {key}, and the cluster {planned}")
@@ -80,7 +82,8 @@ def check_failover(cluster: Cluster, router: Router) -> None:
 
     def names_leader() -> bool:
         leader = cluster.await_leaders()[shard - 1]
-        return bool(router.ask("serials", "1")[3] == next(node["address"] for node in cluster.status()["nodes"] if node["name"] == leader))
+        address = next(node["address"] for node in cluster.status()["nodes"] if node["name"] == leader)
+        return bool(router.ask("serials", "1")[3] == address)
 
     wait_until("the router names the leader", names_leader)
     first = router.ask("serials", "1")[3]
@@ -90,7 +93,8 @@ def check_failover(cluster: Cluster, router: Router) -> None:
 
 
 def check_router(program: str, folder: str, given: argparse.Namespace) -> None:
-    with quick_start(program, folder, tolerates_stalls=True) as cluster, closing(Router(cluster)) as router, ThreadPoolExecutor() as pool:
+    started = quick_start(program, folder, tolerates_stalls=True)
+    with started as cluster, closing(Router(cluster)) as router, ThreadPoolExecutor() as pool:
         connection = psycopg.connect(f"host=127.0.0.1 port={cluster.port} user=abc password=abc dbname=postgres", autocommit=True)
         connection.execute("CREATE EXTENSION citext; CREATE TYPE mood AS ENUM ('sad', 'fine', 'glad')")
         for table, (kind, value, _) in KEYS.items():
@@ -98,7 +102,8 @@ def check_router(program: str, folder: str, given: argparse.Namespace) -> None:
             connection.execute(f"CREATE TABLE {table} (n int, k {kind}); INSERT INTO {table} {rows}".encode())
         wait_until("the router knows the tables", lambda: router.ask(list(KEYS)[-1], None))
         for table, (_, _, options) in KEYS.items():
-            split = pool.submit(cluster.run, "table", "split", table, "--by", "k", "--alone", "--spread", *(options or ["--into", "3"]))
+            pieces = options or ["--into", "3"]
+            split = pool.submit(cluster.run, "table", "split", table, "--by", "k", "--alone", "--spread", *pieces)
             compare(connection, router, table)
             split.result()
             compare(connection, router, table)

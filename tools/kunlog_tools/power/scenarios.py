@@ -53,7 +53,8 @@ def first_start(trial: Trial) -> None:
     trial.ledger, trial.repairs = Ledger(), 0
     if trial.chance.random() < 0.75:
         trial.cluster.start()
-        trial.await_file(trial.chance.choice(["cluster.json", "meta-1/*/log", "storage-1-1/log/log/*.log", "storage-2-3/tablets/*"]))
+        files = ["cluster.json", "meta-1/*/log", "storage-1-1/log/log/*.log", "storage-2-3/tablets/*"]
+        trial.await_file(trial.chance.choice(files))
         trial.pause(0.3)
         trial.cut()
     trial.set_up()

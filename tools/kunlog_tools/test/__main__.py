@@ -4,7 +4,7 @@ time, the commit chooses a share of them. Nothing gets a second try.
   tools/test RaftTests check-sessions    only these
   tools/test --share 7                   share 7 instead of the commit's
   tools/test --all                       everything, on the optimized build
-  tools/test --all long                  one part of what --all adds: long, mutants, counts, check-power or assertions
+  tools/test --all long                  one part of what --all adds: long, mutants, counts, check-power, auditor or assertions
   tools/test --share 7 long mutants      one long test and a few mutants
 
 The whole output of each check is in .build/test-output afterwards.
@@ -34,7 +34,7 @@ EARLY = {
     "check-audit", "check-lives", "check-lives-mysql", "check-log", "check-mysql-shards", "check-sessions", "check-streams",
     "joins", "partitions", "paths-mysql", "reference"}
 # These are large by nature, so they need the optimized build. The usual run leaves them out.
-LARGE = {"long", "mutants", "counts", "check-power"}
+LARGE = {"long", "mutants", "counts", "check-power", "auditor"}
 # These wait for nothing that could time out, so they run beside the other test targets, with the processor time that those leave.
 UNTIMED = {
     "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests", "RaftTests",
@@ -68,7 +68,7 @@ def scripts(program: str) -> Checks:
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
         "check-audit": ["tools/check-audit", "--kunlog", program],
-        "check-log": ["tools/check-log", "--kunlog", program],
+        "check-log": ["tools/check-log", "--kunlog", program, "--only", "router"],
         "check-streams": ["tools/check-streams", "--kunlog", program, *shares.USUAL_STREAMS],
         "check-mysql-shards": mysql_shards(program, [part for parts in shares.MYSQL_SHARD_PARTS for part in parts]),
         "joins": ["tools/compat", "--kunlog", program, "--joins", "32", "--paths", "18"],
@@ -104,6 +104,7 @@ def commands(arguments: argparse.Namespace, tests: Path, program: str) -> Checks
     checks["counts"] = ["sh", "-c", 'tools/dependencies counts && exec tools/bench counts --check --kunlog "$0"', program]
     scenarios = ["load", "snapshot", "catch-up", "flipped-bits"]
     checks["check-power"] = ["tools/check-power", "--kunlog", program, "--cuts", "1", *scenarios]
+    checks["auditor"] = ["tools/check-log", "--kunlog", program, "--only", "auditor"]
     whole = shares.everything(program)
     checks["mutants"] = [program, "simulate", "--mutants"]
     os.environ["KUNLOG_SQL_WRAPPERS"] = "all" if arguments.all else os.environ.get("KUNLOG_SQL_WRAPPERS", "")
@@ -217,7 +218,7 @@ def summary(outcomes: list[Outcome]) -> str:
 
 
 def parse(words: list[str]) -> argparse.Namespace:
-    others = [*scripts(""), "lint", "long", "mutants", "counts", "check-power", "assertions"]
+    others = [*scripts(""), "lint", "long", "mutants", "counts", "check-power", "auditor", "assertions"]
     parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(others))
     amount = parser.add_mutually_exclusive_group()
