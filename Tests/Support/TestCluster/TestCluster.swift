@@ -78,7 +78,10 @@ package final class TestCluster {
 
   /// A new client of the metadata log, which ends with the cluster.
   package func client(named name: String) -> MetadataClient {
-    let client = MetadataClient(.init(endpoints: endpoints, tls: nil, principal: name, clusterID: Self.id))
+    var configuration = MetadataClient.Configuration(
+      endpoints: endpoints, tls: nil, principal: name, clusterID: Self.id)
+    configuration.readsSecrets = true
+    let client = MetadataClient(configuration)
     clients.append(client)
     client.start()
     return client
