@@ -130,7 +130,7 @@ extension FirstLane {
         CREATE INDEX ON moving (n) WHERE n > 5;
         """)
       _ = try cluster.query(
-        "INSERT INTO moving SELECT g, g % 10, ARRAY[g % 100], repeat('a', 9000) FROM generate_series(1, 2000) g")
+        "INSERT INTO moving SELECT g, g % 10, ARRAY[g % 100], repeat('a', 20000) FROM generate_series(1, 2000) g")
       for command in [["move", "moving", "--to", "2"], ["split", "moving", "--into", "2"]] {
         try cluster.kunlog(["table"] + command + data)
         #expect(try cluster.query("SELECT count(*) FROM moving WHERE tags @> '{7}'") == "20")
