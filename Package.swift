@@ -393,9 +393,11 @@ let package = Package(
         target(
           "SessionCore",
           [
-            "AdvisoryLocking", "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination", "EventLoop",
+            "AdvisoryLocking", "AuditFiles", "Cancellation", "CatalogAccess", "ClusterTransactions", "Coordination",
+            "EventLoop",
             "KeyConstraints", "LocalSQL", "LoopPeers", "Metadata", "MetadataClient", "MySQLValues", "NameLookup",
-            "OperationsWire", "PreparedStatements", "ProtocolOperations", "RowStreams", "SQLPlanner", "SQLRoutines",
+            "OperationsWire", "Plans", "PreparedStatements", "ProtocolOperations", "RowStreams", "SQLCatalog",
+            "SQLPlanner", "SQLRoutines",
             "SQLTree", "SQLTypes", "SessionModel", "Settings", "ShardClient", "StorageModel", "SystemCatalog",
             "TransactionModel", logging,
           ]),
@@ -416,7 +418,8 @@ let package = Package(
         target(
           "PlanAdmission",
           [
-            "Cursors", "EventLoop", "LoopPeers", "Metadata", "Plans", "SQLTree", "SQLTypes", "SessionCore",
+            "Cursors", "EventLoop", "LoopPeers", "Metadata", "Plans", "PreparedStatements", "SQLTree", "SQLTypes",
+            "SessionCore",
             "Settings", "TableLocking", "TransactionSteps",
           ]),
         target(
@@ -495,6 +498,7 @@ let package = Package(
             "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "SystemCatalog", "TableLocking",
             "TabletSQL",
           ], unoptimized),
+        target("AuditFiles", ["BinaryCoding", "EventLoop", "Monitoring", "SQLTypes", logging], optimizedForSize),
         target("Passwords", ["BinaryCoding", "COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target(
           "ClientConnections",
@@ -538,7 +542,7 @@ let package = Package(
         target(
           "ComputeNode",
           [
-            "AccessControl", "Cancellation", "CatalogAccess", "ChangeStreams", "ClientConnections",
+            "AccessControl", "AuditFiles", "Cancellation", "CatalogAccess", "ChangeStreams", "ClientConnections",
             "ClusterTransactions", "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata",
             "MetadataClient", "Metrics", "MySQLDefinitions", "MySQLSessions", "OperationsWire", "Passwords",
             "PostgresSessions", "PreparedStatements", "ProtocolOperations", "RPC", "SQLCatalog", "SQLTypes", "SQLite",
@@ -633,7 +637,8 @@ let package = Package(
         tests(
           "ComputeNodeTests",
           [
-            "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode", "Coordination",
+            "AuditFiles", "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode",
+            "Coordination",
             "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata", "MetadataAudit",
             "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "PreparedStatements", "ProtocolStorage",
             "Running", "SQLOptimizer", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel",
@@ -743,7 +748,7 @@ let package = Package(
       .executableTarget(
         name: "kunlog",
         dependencies: [
-          "LocalSQL",
+          "AuditFiles", "LocalSQL",
           "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "Definitions",
           "EventLoop", "Imports", "Passwords",
           "Metadata", "MetadataAudit",

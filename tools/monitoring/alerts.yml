@@ -269,6 +269,12 @@ groups:
         annotations:
           summary: '{{ $labels.node }} has found damaged pages in a table'
           action: It fetches the table from another replica by itself. Check its disk; see docs/guides/repair.md.
+      - alert: KunlogAuditLosesLines
+        expr: increase(kunlog_audit_lost_lines_total[1h]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: '{{ $labels.node }} cannot write its access audit'
+          action: Its log has the reason and the lines. Check its disk; see docs/guides/access-audit.md.
       - alert: KunlogReplicasDiffer
         expr: kunlog_manager_differing_tablets > 0
         labels: {severity: page}

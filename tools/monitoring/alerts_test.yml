@@ -670,6 +670,21 @@ tests:
           - labels: '{alertname="KunlogDamagedPages"}'
             value: 1
 
+  - name: KunlogAuditLosesLines
+    interval: 10s
+    input_series:
+      - series: 'kunlog_audit_lost_lines_total{node="compute-1"}'
+        values: '0x12 1x12'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - labels: '{alertname="KunlogAuditLosesLines"}'
+            value: 1
+
   - name: KunlogReplicasDiffer
     interval: 10s
     input_series:

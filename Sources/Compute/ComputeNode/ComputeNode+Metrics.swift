@@ -23,6 +23,9 @@ extension ComputeNode {
     }
     listener?.statistics.add(to: &set)
     set.counter("kunlog_sql_failed_logins_total", "Clients that were not let in.", listener?.gate.failures ?? 0)
+    let audit = services.auditTrail
+    set.counter("kunlog_audit_lines_total", "Lines written to the access audit.", audit?.writtenLines ?? 0)
+    set.counter("kunlog_audit_lost_lines_total", "Lines that the audit's files refused.", audit?.lostLines ?? 0)
     let lookups = "Lookups in the plan cache."
     set.counter("kunlog_sql_plan_cache_lookups_total", lookups, plans.hits, ("result", "hit"))
     set.counter("kunlog_sql_plan_cache_lookups_total", lookups, plans.misses, ("result", "miss"))

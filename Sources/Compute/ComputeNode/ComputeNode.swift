@@ -1,4 +1,5 @@
 import AccessControl
+import AuditFiles
 import Cancellation
 import CatalogAccess
 import ChangeStreams
@@ -26,7 +27,7 @@ import ShardClient
 import SystemViews
 import UtilityCommands
 
-/// What a compute node needs to start. It keeps nothing on disk.
+/// What a compute node needs to start. It keeps nothing on disk but the access audit.
 package struct ComputeNodeConfiguration: Sendable {
   package var nodeID: NodeID
   package var name: String
@@ -54,6 +55,8 @@ package struct ComputeNodeConfiguration: Sendable {
   package var maximumSessions = Self.standardSessions
   /// The file with the rules for logins; nil: everybody may, with a password.
   package var accessFile: String?
+  /// Where the access audit is written; nil: nowhere.
+  package var auditFolder: String?
   package var batches = BatchSizes.standard
   package var loops = LoopConfiguration(count: 1, number: 0, commandLine: [])
 
@@ -140,7 +143,7 @@ package final class ComputeNode {
       definitions: CatalogDefinitions(), maintenance: maintenance, systemViews: LiveViews(), utilities: Utilities(),
       nodeID: configuration.nodeID.loop(configuration.loops.number))
     services = host.services
-    services.batches = configuration.batches
+    (services.batches, services.auditTrail) = (configuration.batches, AuditTrail(configuration, metadata))
     slots = ReplicationSlots(services, client: metadata, tls: configuration.nodeTLS)
     host.slots = slots
     plans = services.planCache
@@ -417,6 +420,7 @@ package final class ComputeNode {
     while let listener, listener.connectionCount > 0, Loop.now < deadline {
       try? await loopSleep(milliseconds: 10)
     }
+    await services.auditTrail?.close()
     await services.loop.membership.leave()
     await server.shutdown(graceMilliseconds: graceMilliseconds)
     host.activity.close()

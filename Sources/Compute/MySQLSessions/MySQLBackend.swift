@@ -181,6 +181,7 @@ package final class MySQLBackend {
       error = view.failure(session.image)
     }
     let worded = MySQLError(error, database: variables.database)
+    audit(worded)
     (completion, warnings, variables.rowCount) = (Completion(), [("Error", worded, error)], -1)
     return worded
   }
@@ -217,6 +218,7 @@ package final class MySQLBackend {
   }
 
   func run(_ statement: MySQLStatement, _ text: String) async throws(SQLError) {
+    audit(statement, text)
     switch statement {
     case .planned(.select(var query)):
       query.limit = query.limit ?? variables.selectLimit.map(Expression.integer)

@@ -56,6 +56,7 @@ extension MySQLSession {
 
   private func begin(_ text: MySQLText, _ plan: MySQLBackend.LastPlan?, _ backend: MySQLBackend) {
     let startedAt = Loop.now
+    backend.audit(text)
     let bound = backend.sharedPlan(text, last: plan) ?? backend.blockStatement(text)
     let inTask: @LoopActor () -> Void = { [self] in
       work { [self] in
@@ -113,8 +114,12 @@ extension MySQLSession {
     case .quit: return end()
     case .ping, .execute: break
     case .query(let bytes): return try await run(script: bytes, backend)
-    case .useDatabase(let name): try backend.use(name)
-    case .kill(let id): try await backend.kill(Int64(id), onlyQuery: false)
+    case .useDatabase(let name):
+      backend.audit(MySQLText("USE " + MySQLQuoting.name(name)))
+      try backend.use(name)
+    case .kill(let id):
+      backend.audit(MySQLText("KILL \(id)"))
+      try await backend.kill(Int64(id), onlyQuery: false)
     case .statistics:
       return stream.send(Array("Uptime: \(backend.uptimeSeconds)  Threads: \(listener.sessionCount)".utf8))
     case .resetConnection:
@@ -131,12 +136,15 @@ extension MySQLSession {
       return stream.sendEnd(backend.takeCompletion(), capabilities)
     case .fieldList(let table):
       // Each field is followed by its default, here NULL.
-      let columns = try await backend.describe("SELECT * FROM " + MySQLQuoting.name(table)).columns
+      let query = "SELECT * FROM " + MySQLQuoting.name(table)
+      backend.audit(MySQLText(query))
+      let columns = try await backend.describe(query).columns
       for field in fields.of(columns, backend) { stream.send(field.message + [0xfb]) }
       return stream.sendEnd(backend.takeCompletion(), capabilities)
     case .prepare(let bytes):
       try MySQLBackend.checkPrepared(count: statements.count)
       let text = try await backend.next(of: backend.script(bytes), mayHaveMore: false).text.text
+      backend.audit(MySQLText(text))
       let (count, columns) = try await backend.describe(text)
       lastStatement = lastStatement % Int(Int32.max) + 1
       statements[lastStatement] = Prepared(text, parameterCount: count)
@@ -163,6 +171,7 @@ extension MySQLSession {
       let next = try await backend.next(of: script, mayHaveMore: capabilities.contains(.severalStatements))
       rest = next.rest
       format = nil
+      backend.audit(next.text)
       try await run(next.text, backend.sharedPlan(next.text, last: nil), hasMore: rest != nil, since: Loop.now, backend)
       try await drain()
     }

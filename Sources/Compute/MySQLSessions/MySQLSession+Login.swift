@@ -44,8 +44,10 @@ extension MySQLSession {
       }
       try await logins.factory.checkLimitOfNode(user: request.user)
       try open(user: request.user, database: request.database, request.collation)
+      backend?.session.state.audit?.loggedIn()
     } catch {
       listener.gate.failed(self, error)
+      logins.factory.auditFailedLogin(of: self, user: request.user, database: request.database, error)
       throw error
     }
   }

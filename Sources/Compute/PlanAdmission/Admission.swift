@@ -2,6 +2,7 @@ import Cursors
 import EventLoop
 import Metadata
 import Plans
+import PreparedStatements
 import SQLTypes
 import SessionCore
 import TransactionSteps
@@ -34,13 +35,16 @@ package final class Admission {
     self.cursors = cursors
   }
 
-  package func admit(_ analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
-    enter(try check(analyzed), scope)
+  package func admit(_ analyzed: AnalyzedStatement, of command: PreparedCommand, _ scope: StatementScope)
+    throws(SQLError)
+  {
+    enter(try check(analyzed), of: command, scope)
   }
 
   /// The same without privileges, for a step of the running statement.
   package func admit(internal analyzed: AnalyzedStatement, _ scope: StatementScope) throws(SQLError) {
     try checkWrites(of: analyzed)
+    if !session.isAltering { session.audit?.runs(analyzed, nil) }
     hold(analyzed, scope)
   }
 
@@ -69,8 +73,9 @@ package final class Admission {
     try session.catalog.checkNextValue(sequence)
   }
 
-  /// Tells the statement and its transaction what the plan will do, before its first read.
-  package func enter(_ permit: Permit, _ scope: StatementScope) {
+  /// Tells the audit, the statement and its transaction what the plan will do, before its first read.
+  package func enter(_ permit: Permit, of command: PreparedCommand, _ scope: StatementScope) {
+    session.audit?.runs(permit.analyzed, command.wholeText)
     if permit.hidesRows { scope.hidesRows = true }
     // A single request outside of a transaction holds nothing.
     guard let transaction = session.transaction else { return }

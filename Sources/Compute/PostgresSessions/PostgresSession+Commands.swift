@@ -65,9 +65,18 @@ extension PostgresSession {
     } catch {
       copy?.sink.fail()
       copy = nil
+      if error.sqlState == .insufficientPrivilege { backend.audit(refusal: error, in: unparsedText(of: effect)) }
       if isGone { return nil }
       if error.endsSession { return machine.fatal(error) }
       return machine.failed(backend.hasCommittedEarly ? error.afterEarlyCommit : error)
+    }
+  }
+
+  private func unparsedText(of effect: SessionMachine.Effect) -> String? {
+    switch effect {
+    case .runSimple(let index, _): simpleStatements[index].text
+    case .parse(_, let sql, _): sql
+    default: nil
     }
   }
 

@@ -18,7 +18,10 @@ extension PostgresSession {
     var step = StartupMachine.Step(replies: [], effect: .awaitPacket)
     while true {
       for reply in step.replies { output.append(reply) }
-      if case .errorResponse(_, let error)? = step.replies.last { listener.gate.failed(self, error) }
+      if case .errorResponse(_, let error)? = step.replies.last {
+        listener.gate.failed(self, error)
+        logins.factory.auditFailedLogin(of: self, user: startup.request.user, database: startup.request.database, error)
+      }
       switch step.effect {
       case .awaitPacket:
         decoder.phase = .startup

@@ -15,6 +15,7 @@ import Writes
 package struct PipelinedWrites {
   let runner: StatementRunner
   package var session: SessionState { runner.session }
+  private let command: PreparedCommand
   package let analyzed: AnalyzedStatement
   package let plan: WritePlan
 
@@ -27,7 +28,7 @@ package struct PipelinedWrites {
       // Values cannot be given back across the end of a cycle.
       !analyzed.dependencies.advancedSequences.contains(where: { runner.session.image.sequences[$0]?.isCycle == true })
     else { return nil }
-    (self.runner, self.analyzed, self.plan) = (runner, analyzed, plan)
+    (self.runner, self.command, self.analyzed, self.plan) = (runner, command, analyzed, plan)
   }
 
   /// Whether it returns no rows, and takes values of sequences a second time only after an error.
@@ -67,7 +68,7 @@ package struct PipelinedWrites {
   private func write(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(AttemptFailure) -> WriteOutcome {
     try await runner.transactions.takeSnapshot(scope)
     let fragments = try await failingAsync { () throws(SQLError) in
-      try runner.admission.admit(analyzed, scope)
+      try runner.admission.admit(analyzed, of: command, scope)
       var merged: [WriteFragment] = []
       let firstNumber = streamsNeedOrder ? session.transaction?.takeChangeNumbers(runs.count) : nil
       for (position, parameters) in runs.enumerated() {

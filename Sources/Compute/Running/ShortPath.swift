@@ -28,7 +28,7 @@ private struct ShortPath {
   private func begin() -> StatementScope {
     if session.transaction != nil { runner.transactions.beginStatement(isLast: true) }
     let scope = session.begin(command, parameters)
-    runner.admission.enter(permit, scope)
+    runner.admission.enter(permit, of: command, scope)
     return scope
   }
 

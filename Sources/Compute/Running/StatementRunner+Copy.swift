@@ -21,7 +21,7 @@ extension StatementRunner {
       $0.analyzed.dependencies
     }
     var refusal: SQLError?
-    do { try admission.admit(analyzed, scope) } catch {
+    do { try admission.admit(analyzed, of: PreparedCommand(text: text, tree: nil), scope) } catch {
       // As in PostgreSQL, this comes after the rows were asked for. Otherwise psql would run them as statements.
       guard error.sqlState == .wrongObjectType else { throw error }
       refusal = error

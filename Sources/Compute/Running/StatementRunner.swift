@@ -177,7 +177,7 @@ package final class StatementRunner {
       try await transactions.takeSnapshot(scope)
       let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
         let current = try await plans.current(command, tree, parameters)
-        try admission.admit(current.analyzed, scope)
+        try admission.admit(current.analyzed, of: command, scope)
         return current
       }
       if let literal = analyzed.dependencies.clockLiteral { session.warn(of: literal, in: command) }

@@ -1,4 +1,5 @@
 import AdvisoryLocking
+import AuditFiles
 import Cancellation
 import CatalogAccess
 import ClusterTransactions
@@ -32,6 +33,8 @@ package final class ExecutionServices {
   package var openSessions: [ObjectID: Int] = [:]
   /// Open sessions per database.
   package var databaseSessions: [ObjectID: Int] = [:]
+  /// nil if the node has no folder for it.
+  package var auditTrail: AuditTrail?
   package let tallies = StatementTallies()
   package private(set) lazy var briefExpressions = BriefExpressions()
   private let sessions: any LoopSessions

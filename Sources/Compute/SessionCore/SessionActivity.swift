@@ -48,6 +48,7 @@ extension SessionState {
     scope.run = StatementRun(
       command: command, parameters: parameters, start: activity.changed, startedAt: Loop.roughlyNow)
     self.scope = scope
+    audit?.begin(command, parameters)
     return scope
   }
 

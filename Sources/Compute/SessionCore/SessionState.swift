@@ -76,7 +76,7 @@ package final class SessionState: CatalogUser {
   package var settingChanges = 0
   /// Counts `currval` and `lastval` by sequence.
   package var sequenceReads: [ObjectID: Int] = [:]
-  private var settingsVersion: UInt64 = 0
+  private(set) var settingsVersion: UInt64 = 0
   /// Changes whenever the search path or the role may have changed.
   package private(set) var contextVersion: UInt64 = 0
   private var cachedInfo: SessionInfo? { didSet { contextVersion += 1 } }
@@ -129,6 +129,7 @@ package final class SessionState: CatalogUser {
   /// The sequences that the client's statement has used, with the state of currval and lastval before the first use.
   package internal(set) var claimedSequences: [(id: ObjectID, value: Int64?, last: ObjectID?)] = []
   package var activity = SessionActivity()
+  package var auditState = AuditState()
   /// The scope of the running statement.
   package var scope: StatementScope?
   package var isClosed = false
@@ -188,6 +189,7 @@ package final class SessionState: CatalogUser {
   package func admitStatement() throws(SQLError) {
     try knownAdvisoryLocks?.check()
     knownAdvisoryLocks?.statementBegan()
+    followAuditSettings()
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
     sequenceClaims[0] = services.sequences.newClaim()

@@ -245,6 +245,7 @@ package struct StatementSettings {
   package let plannerSettings: [String]
   package let usesGlobalIndexes: Bool
   package let replicaReading: ReplicaReading?
+  package let audit: AuditRules?
   private let revision: SessionSettings.Revision
 
   /// Parses the values again only if they have changed. Each call of a SECURITY DEFINER function comes here.
@@ -256,7 +257,7 @@ package struct StatementSettings {
   package init(_ settings: SessionSettings) {
     revision = settings.revision
     (replicaReading, belongToTransaction) = (ReplicaReading(settings), settings.belongToTransaction)
-    workMemoryBytes = settings.bytes("work_mem")
+    (workMemoryBytes, audit) = (settings.bytes("work_mem"), AuditRules(settings))
     plannerSettings = SettingTable.planner.compactMap { setting in
       let value = settings.known(setting.name)
       return value == setting.standard ? nil : "\(setting.name)=\(value)"

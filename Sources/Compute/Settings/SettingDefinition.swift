@@ -26,6 +26,8 @@ package struct SettingDefinition: Sendable {
     case searchConfiguration
     /// See `ReplicaReading`.
     case moment
+    /// See `AuditRules`.
+    case auditClasses
   }
   /// The name as SHOW ALL prints it.
   package var name: String
@@ -78,6 +80,10 @@ package struct SettingDefinition: Sendable {
       }
       return choice
     case .text, .searchPath: return value
+    case .auditClasses:
+      guard AuditRules.classes(value) == nil else { return value }
+      let words = (AuditRules.Class.allCases.map(\.rawValue) + ["all", "none"]).joined(separator: ", ")
+      throw invalid(value, hint: "Give a list of these, with a minus before those to leave out: \(words).")
     case .searchConfiguration:
       guard let language = try? SearchLanguage.named(value) else {
         throw invalid(value, hint: "pg_ts_config lists them.")

@@ -25,7 +25,8 @@ package enum SettingTable {
     Dictionary(uniqueKeysWithValues: settings.map { (ExactText($0.name.lowercased()), $0.standard) })
   }
 
-  private static let used: [SettingDefinition] = reported + effective + search + planner + accepted + shown
+  private static let used: [SettingDefinition] =
+    reported + effective + search + planner + AuditRules.settings + accepted + shown
 
   private static let search = SearchSettings.defaults.enumerated().map {
     SettingDefinition(

@@ -12,8 +12,8 @@ package enum LogFormat: String, Sendable, CaseIterable {
 
 /// The log of a process: all of its loggers write here, from any thread.
 package final class NodeLog: Sendable {
-  /// Failed logins, and the statements that a setting asks for, are never suppressed.
-  private static let completeLabels: Set = ["login", "statement"]
+  /// Failed logins, the statements that a setting asks for, and lines that the audit has lost are never suppressed.
+  private static let completeLabels: Set = ["audit", "login", "statement"]
 
   private let format: LogFormat
   private let level: Logger.Level
@@ -201,18 +201,20 @@ enum LogText {
 }
 
 /// A JSON object on one line, with its members in the order added; duplicate names are made unique.
-struct JSONLine {
+package struct JSONLine {
   private var text: [UInt8] = [UInt8(ascii: "{")]
   private var names: Set<String> = []
 
-  var bytes: [UInt8] { text + [UInt8(ascii: "}")] }
+  package init() {}
 
-  mutating func add(_ name: String, _ value: String) {
+  package var bytes: [UInt8] { text + [UInt8(ascii: "}")] }
+
+  package mutating func add(_ name: String, _ value: String) {
     begin(name)
     Self.append(value, into: &text)
   }
 
-  mutating func add(_ name: String, _ value: Logger.Metadata.Value) {
+  package mutating func add(_ name: String, _ value: Logger.Metadata.Value) {
     begin(name)
     Self.append(value, into: &text)
   }

@@ -11,6 +11,9 @@ extension FirstLane {
     @Test("Scripts on lost meta nodes and on the log's history", .long, arguments: ["meta_loss", "history"])
     func metadata(_ name: String) throws { try Cluster().run(script: name) }
 
+    @Test("The access audit has what the settings choose in both protocols, and verification finds forgeries")
+    func accessAudit() throws { try Cluster().run(script: "access_audit") }
+
     @Test("Single tables are restored from a backup", .long)
     func tableRestores() throws { try Cluster().run(script: "table_restores") }
 

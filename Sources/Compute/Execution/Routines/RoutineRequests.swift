@@ -207,13 +207,14 @@ struct RoutineRequests {
     var command: PreparedCommand
     do { command = try await prepared(statement.tree, text: statement.text) } catch {
       answer.cannotJoin = statement.purpose == .joinedCommand && RuleRows.misplacedRowStates.contains(error.sqlState)
-      guard answer.cannotJoin else { throw scope.reason(for: error) }
+      guard answer.cannotJoin else { throw failure(error, scope) }
       return answer
     }
     do {
       if statement.purpose == .firstRow { command = try await limitedToFirstRow(command) }
       guard let tree = command.tree else { return RoutineAnswer() }
       session.runner.log.measure(command, calls: runs?.count ?? 1)
+      session.state.audit?.runs(command)
       if command.kind != .select && statement.purpose != .loopStep || command.analyzed?.parts.isEmpty == false {
         session.state.routines.effects += 1
       }
@@ -250,7 +251,13 @@ struct RoutineRequests {
         }
       }
       return answer
-    } catch { throw scope.reason(for: error) }
+    } catch { throw failure(error, scope) }
+  }
+
+  /// The error for the routine, which may catch it.
+  private func failure(_ error: SQLError, _ scope: StatementScope) -> SQLError {
+    if error.sqlState == .insufficientPrivilege { session.state.audit?.refused(error.message, isInRoutine: true) }
+    return scope.reason(for: error)
   }
 
   private func loopMayTell(_ query: NestedStatement, _ dependencies: PlanDependencies, locksRows: Bool)

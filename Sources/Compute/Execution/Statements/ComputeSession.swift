@@ -163,7 +163,12 @@ package final class ComputeSession: SessionBackend {
     runner.runShort(statement, parameters: parameters, endsTransaction: endsTransaction, then: then)
   }
 
-  package func runsTogether(_ statement: any ParsedStatement) -> Bool { PipelinedWrites(statement, runner) != nil }
+  package func runsTogether(_ statement: any ParsedStatement) -> Bool {
+    // The audit has a line for each run.
+    PipelinedWrites(statement, runner) != nil && state.currentAudit == nil
+  }
+
+  package func audit(refusal: SQLError, in text: String?) { state.currentAudit?.refused(refusal.message, in: text) }
 
   package func executeTogether(_ statement: any ParsedStatement, runs: [[StoredValue]]) async throws(SQLError)
     -> [ShortAnswer]?

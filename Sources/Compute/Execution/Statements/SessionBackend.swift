@@ -91,6 +91,9 @@ package protocol SessionBackend: AnyObject {
   /// failed.
   func transactionFailed() async
 
+  /// The client is told that it lacks a privilege for the text; nil: for the statement that has last begun.
+  func audit(refusal: SQLError, in text: String?)
+
   /// The columns of a cursor that a statement has declared; nil if there is none of this name.
   func cursorColumns(_ name: String) -> [ResultColumn]?
 
@@ -108,6 +111,8 @@ extension SessionBackend {
   package func update(_ context: inout ConversionContext, _ version: inout UInt64) { context = conversionContext }
 
   package var hasCommittedEarly: Bool { false }
+
+  package func audit(refusal: SQLError, in text: String?) {}
 
   package func knownStatement(_ sql: String) -> (any ParsedStatement)? { nil }
 
@@ -156,4 +161,10 @@ package protocol SessionBackendFactory: AnyObject {
   func makeSession(
     user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient
   ) async throws(SQLError) -> any SessionBackend
+
+  func auditFailedLogin(of client: any SessionClient, user: String, database: String, _ error: SQLError)
+}
+
+extension SessionBackendFactory {
+  package func auditFailedLogin(of client: any SessionClient, user: String, database: String, _ error: SQLError) {}
 }

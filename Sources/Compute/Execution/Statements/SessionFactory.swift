@@ -70,7 +70,13 @@ package final class SessionFactory: SessionBackendFactory {
   ) async throws(SQLError) -> any SessionBackend {
     try await awaitCatalog()
     try await checkLimitOfNode(user: user)
-    return try session(user: user, database: database, parameters: parameters, client: client)
+    let session = try session(user: user, database: database, parameters: parameters, client: client)
+    session.state.audit?.loggedIn()
+    return session
+  }
+
+  package func auditFailedLogin(of client: any SessionClient, user: String, database: String, _ error: SQLError) {
+    services.auditFailedLogin(of: client, user: user, database: database, error)
   }
 
   /// Throws 53300 if the role has all its sessions, counted over the node's loops. `session` counts only those of this one.
@@ -127,6 +133,7 @@ package final class SessionFactory: SessionBackendFactory {
     for (name, value) in parameters {
       try session.settingCommands.checkMaySet(name, to: value)
       try session.state.settings.setDefault(name, to: value)
+      session.state.auditState.ownSettings.insert(name.lowercased())
     }
     services.openSessions[role.id, default: 0] += 1
     services.databaseSessions[opened.id, default: 0] += 1

@@ -9,6 +9,7 @@ package enum ClusterTask: String, Sendable {
   /// Ends what sessions have left: temporary objects, holds on slots, schema changes.
   case cleanup
   case stream = "change stream"
+  case audit = "access audit"
 
   /// No role looks like this: see `String.inPrincipal`.
   package var principal: String { "(\(rawValue))" }

@@ -13,7 +13,8 @@ package struct BuiltInExtension: Sendable {
     ("fuzzystrmatch", "1.1", "edit distances and phonetic codes"),
     ("hstore", "1.8", "pairs of keys and values"), ("ltree", "1.2", "paths in a tree"),
     ("pg_stat_statements", "1.10", "statistics of statements"),
-    ("pg_trgm", "1.6", "similar texts, by trigrams"), ("pgcrypto", "1.3", "digests and random bytes"),
+    ("pg_trgm", "1.6", "similar texts, by trigrams"), ("pgaudit", "1.7", "the access audit"),
+    ("pgcrypto", "1.3", "digests and random bytes"),
     ("unaccent", "1.1", "text without accents"), ("uuid-ossp", "1.1", "makes UUIDs"),
     ("vector", "0.8.0", "vectors and their distances"),
   ].map { BuiltInExtension(name: $0, version: $1, summary: $2) }

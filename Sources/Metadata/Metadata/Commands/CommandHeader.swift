@@ -23,7 +23,7 @@ extension Command {
     case .registerNode: CommandHeader(.registerNode, always: [.admin, .operator], own: .nodes)
     case .updateNodeAddress: CommandHeader(.updateNodeAddress, always: [.admin, .operator], own: .nodes)
     case .removeNode: CommandHeader(.removeNode, always: [.admin, .operator])
-    case .recordNote: CommandHeader(.recordNote, always: [.meta, .storage, .manager, .admin, .operator])
+    case .recordNote: CommandHeader(.recordNote, always: [.meta, .storage, .compute, .manager, .admin, .operator])
     case .raiseFeatureLevel: CommandHeader(.raiseFeatureLevel, always: [.admin, .operator])
     case .createShard: CommandHeader(.createShard, always: [.manager, .admin, .operator])
     // A shard's leader reports its members.

@@ -17,7 +17,7 @@ struct LogVerify: AsyncParsableCommand {
     discussion: """
       In a running cluster, each meta node checks its own files, and the command compares the results. If the \
       cluster is stopped, or --data is a meta node's own directory, the command reads the files directly. It also \
-      verifies an export that --data names. The exit \
+      verifies an export that --data names, and the files of the access audit. The exit \
       status is 1 if any check fails.
       """)
 
@@ -25,6 +25,8 @@ struct LogVerify: AsyncParsableCommand {
 
   @Option(name: .long, help: "The archive folder of a stopped node, if it is outside the data directory.")
   var archive: String?
+
+  @OptionGroup var audit: AuditVerification
 
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
@@ -34,7 +36,7 @@ struct LogVerify: AsyncParsableCommand {
     let cluster = options.cluster
     var report = VerifyReport()
     do {
-      if let export = try options.export() { return show(export) }
+      if let export = try options.export() { return try show(export) }
     } catch let error as LogDamaged where json {
       report.problems = [error.description]
       print(JSONOutput.text(report))
@@ -45,6 +47,7 @@ struct LogVerify: AsyncParsableCommand {
       report.nodes = try await verifyStopped(stopped)
       report.compareStopped()
       if wanted != nil { report.problems.append("a head can be checked only on a running cluster") }
+      try audit.check(.init(), data: data, &report)
     } else {
       try await verifyRunning(&report, wanted)
     }
@@ -54,7 +57,7 @@ struct LogVerify: AsyncParsableCommand {
     if !report.isGood { throw ExitCode(1) }
   }
 
-  private func show(_ export: HistoryExport) {
+  private func show(_ export: HistoryExport) throws {
     var report = VerifyReport()
     report.remarks = [
       "\(export.records.count) permanent records up to \(export.head.head.recordIndex), signed by \(Base64.encode(export.head.publicKey))"
@@ -63,7 +66,11 @@ struct LogVerify: AsyncParsableCommand {
       report.remarks.append("an older version has kept \(unproved) of them without a proof")
     }
     if options.head == nil { report.remarks.append("without --head, nothing shows that this key is the cluster's") }
+    var anchors = AuditVerification.Anchors()
+    for record in export.records { anchors.learn(record) }
+    try audit.check(anchors, data: nil, cluster: export.head.head.clusterID.hexadecimal, &report)
     StandardStream.output.write(json ? JSONOutput.text(report) + "\n" : report.text + "The export is intact.\n")
+    if !report.isGood { throw ExitCode(1) }
   }
 
   // MARK: - Stopped
@@ -139,6 +146,7 @@ struct LogVerify: AsyncParsableCommand {
     }
     bar.finish()
     report.compareRunning()
+    try await audit.check(client, data: options.cluster.data, &report)
   }
 }
 

@@ -16,7 +16,7 @@ struct ComputeRun: RoleCommand {
 
   @OptionGroup var node: NodeOptions
 
-  @Option(name: .long, help: "Data directory; nothing is kept there but the addresses of the meta nodes.")
+  @Option(name: .long, help: "Data directory, for the addresses of the meta nodes and for the access audit.")
   var data: String
 
   @Option(name: .long, help: "Addresses of meta nodes: host:port,host:port,…")
@@ -47,6 +47,9 @@ struct ComputeRun: RoleCommand {
   @Option(name: .long, help: "Who may log in from where, in the form of pg_hba.conf; it is read again when it changes.")
   var accessFile: String?
 
+  @Option(name: .long, help: "The folder for the files of the access audit (default: audit, in the data directory).")
+  var audit: String?
+
   func validate() throws {
     guard (1...100_000).contains(maxConnections) else {
       throw ValidationError("--max-connections must be between 1 and 100000.")
@@ -75,7 +78,7 @@ struct ComputeRun: RoleCommand {
     let count = loops ?? (configuration.nodeID.mayHaveLoops ? min(Cores.count, NodeID.maximumLoops) : 1)
     configuration.loops = LoopConfiguration(
       count: count, number: loop, commandLine: launch.commandLine + ["--loops", "\(count)", "--loop"])
-    configuration.accessFile = accessFile
+    (configuration.accessFile, configuration.auditFolder) = (accessFile, audit ?? data + "/audit")
     configuration.mysql = try mysql.map(Endpoint.init).map { ($0.host, $0.port) }
     configuration.metadataEndpointsFile = data + "/meta-nodes"
     try? FileSystem.createDirectory(data)

@@ -1,0 +1,158 @@
+import AuditFiles
+import EventLoop
+import Metadata
+import Plans
+import PreparedStatements
+import SQLCatalog
+import SQLTree
+import SQLTypes
+import Settings
+
+/// Writes a session's lines of the access audit. A statement's line is written before the statement runs.
+@LoopActor
+package struct SessionAudit {
+  fileprivate typealias Members = [(name: String, value: AuditTrail.Value)]
+
+  let session: SessionState
+  let rules: AuditRules
+  let trail: AuditTrail
+
+  package func loggedIn() { if rules.recordsLogins { add("login", []) } }
+
+  /// A statement of MySQL's protocol begins.
+  package func begin(_ text: String, template: String, parameters: () -> [String]) {
+    session.auditState.statement = AuditedStatement(
+      text: text, template: template, parameters: rules.recordsParameters ? parameters() : [])
+    session.auditState.hasParts = true
+  }
+
+  /// The session begins a statement.
+  func begin(_ command: PreparedCommand, _ parameters: [StoredValue]) {
+    guard !session.auditState.hasParts else {
+      if session.activity.parts == nil || command.tree?.auditClass == .write { runs(command, isNamed: false) }
+      return
+    }
+    let values = zip(rules.recordsParameters ? parameters : [], command.parameterTypes).map {
+      TypeOutput.text($0, as: $1, context: session.conversionContext) ?? "NULL"
+    }
+    session.auditState.statement = AuditedStatement(text: command.wholeText, parameters: values)
+    runs(command)
+  }
+
+  /// For statements without a plan; others are ignored.
+  package func runs(_ command: PreparedCommand, isNamed: Bool = true) {
+    guard let kind = command.tree?.auditClass else { return }
+    let text = isNamed ? command.wholeText : nil
+    guard case .truncate(let names, _, _)? = command.tree else { return runs(kind, text) }
+    let tables = names.compactMap { try? session.catalog.table($0).id }
+    record(
+      .init(kind: kind, command: "TRUNCATE", substatement: substatement(text), written: tables),
+      tables.map { RequiredAccess(relation: $0, privileges: [.delete, .truncate]) })
+  }
+
+  package func runs(_ kind: AuditRules.Class, _ text: String?) {
+    record(.init(kind: kind, substatement: substatement(text)), [])
+  }
+
+  /// A plan is about to run.
+  ///
+  /// - Parameter text: nil for a step of the running statement.
+  package func runs(_ analyzed: AnalyzedStatement, _ text: String?) {
+    let image = session.image
+    let access = analyzed.dependencies.access.filter {
+      image.tables[$0.relation].map { !$0.isEntryTable }
+        ?? (image.views[$0.relation] != nil || SystemRelations.relation(oid: $0.relation.rawValue) != nil)
+    }
+    let written = Set(access.filter(\.isWrite).map(\.relation)).sorted()
+    guard text != nil || !written.isEmpty else { return }
+    let read = Set(access.filter { $0.privileges.contains(.select) }.map(\.relation)).sorted()
+    let kind: AuditRules.Class = analyzed.command == .call ? .function : written.isEmpty ? .read : .write
+    let called = analyzed.dependencies.called.filter { image.functions[$0] != nil }.sorted()
+    record(
+      .init(
+        kind: kind, command: analyzed.commandName, substatement: substatement(text), read: read, written: written,
+        called: called), access)
+  }
+
+  /// The client, or a routine that may catch the error, is told that it lacks a privilege.
+  ///
+  /// - Parameter text: nil: the statement that has last begun.
+  package func refused(_ message: String, in text: String? = nil, isInRoutine: Bool = false) {
+    guard exchange(&session.auditState.statement.refusal, with: isInRoutine ? message : nil) != message else { return }
+    let statement = PasswordMask.shown(text ?? session.auditState.statement.text)
+    add("refusal", [("error", .text(message)), ("statement", .bounded(statement))])
+  }
+
+  private func substatement(_ text: String?) -> ExactText? {
+    let statement = session.auditState.statement
+    return text.flatMap { $0 == statement.text || $0 == statement.template ? nil : ExactText($0) }
+  }
+
+  private func record(_ use: AuditedStatement.Use, _ access: [RequiredAccess]) {
+    let image = session.image
+    guard rules.selects(use, access, in: image), session.auditState.statement.add(use) else { return }
+    let statement = session.auditState.statement
+    var members: Members = [("class", .text(use.kind.rawValue))]
+    if let command = use.command { members.append(("command", .text(command))) }
+    for (name, objects) in [("read", use.read), ("written", use.written), ("called", use.called)]
+    where !objects.isEmpty {
+      members.append((name, .texts(objects.map { Self.name(of: $0, in: image) })))
+    }
+    // A query cannot set a password, so no words in it may hide it.
+    func shown(_ text: String, isOwn: Bool) -> String { isOwn && use.command != nil ? text : PasswordMask.shown(text) }
+    let text = shown(statement.text, isOwn: use.substatement == nil && session.activity.command?.kind != .other)
+    members.append(("statement", .bounded(text)))
+    if let inner = use.substatement { members.append(("substatement", .bounded(shown(inner.text, isOwn: true)))) }
+    if !statement.parameters.isEmpty, text == statement.text {
+      members.append(("parameters", .texts(statement.parameters.map(AuditTrail.Value.cut))))
+    }
+    add("statement", members)
+  }
+
+  private static func name(of id: ObjectID, in image: Image) -> String {
+    if let system = SystemRelations.relation(oid: id.rawValue) { return "\(system.schema).\(system.name)" }
+    let found = image.relation(id).map { ($0.schemaID, $0.name) } ?? image.functions[id].map { ($0.schemaID, $0.name) }
+    return found.map { "\(image.schemas[$0]?.name ?? "").\($1)" } ?? "\(id)"
+  }
+
+  private func add(_ event: String, _ members: Members) {
+    var head = Members(event, of: session.client, user: session.login.name, database: session.database)
+    if session.user != session.login.name { head.append(("role", .text(session.user))) }
+    trail.add(head + members)
+  }
+}
+
+extension ExecutionServices {
+  /// Writes a line if the cluster, the database or the role has `log_connections`.
+  package func auditFailedLogin(of client: any SessionClient, user: String, database: String, _ error: SQLError) {
+    let image = metadata.image
+    let objects = [image.database(named: database)?.id, image.role(named: user)?.id].compactMap(\.self)
+    guard image.storedSetting(AuditRules.loginsName, of: objects).flatMap(SettingDefinition.boolean) == true else {
+      return
+    }
+    // Anybody can send these.
+    let (user, database, message) = (user.prefix(300), database.prefix(300), error.message.prefix(300))
+    let head = SessionAudit.Members("failed login", of: client, user: String(user), database: String(database))
+    auditTrail?.add(head + [("error", .text(String(message)))])
+  }
+}
+
+extension SessionAudit.Members {
+  @LoopActor fileprivate init(_ event: String, of client: (any SessionClient)?, user: String, database: String) {
+    self = [
+      ("event", .text(event)), ("client", .text(client?.peerAddress ?? "")),
+      ("pid", .number(Int(client?.processID ?? 0))), ("user", .text(user)), ("database", .text(database)),
+    ]
+  }
+}
+
+extension AuditTrail.Value {
+  private static let maximumBytes = 1 << 20
+
+  fileprivate static func cut(_ text: String) -> String {
+    guard case let rest = text.utf8.count - maximumBytes, rest > 0 else { return text }
+    return String(decoding: text.utf8.prefix(maximumBytes), as: UTF8.self) + " [and \(rest) more bytes]"
+  }
+
+  fileprivate static func bounded(_ text: String) -> Self { .text(cut(text)) }
+}
