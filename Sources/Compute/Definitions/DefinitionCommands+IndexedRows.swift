@@ -68,8 +68,26 @@ struct IndexTrial {
     let hasKey = options.nullsAreEqual ? "true" : names.map(NullTest.isNotNull).joined(separator: " AND ")
     // A key's expression may fail for rows outside a partial index, and AND has no order of evaluation.
     let test = condition.map { "(\($0)) AND CASE WHEN (\($0)) THEN \(hasKey) END" } ?? hasKey
-    guard !options.isExclusion else { return conflict(names, in: "\(rows) WHERE \(test)") }
+    if options.isExclusion {
+      let rows = "\(rows) WHERE \(test)"
+      return overlap(names, in: rows) ?? conflict(names, in: rows)
+    }
     return "SELECT \(list) FROM \(rows) WHERE \(test) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
+  }
+
+  /// For equal keys and one range: if any two ranges overlap, two neighbours in their order do. nil for other constraints.
+  private func overlap(_ operands: [String], in rows: String) -> String? {
+    let others = operands.indices.filter { options.exclusion[$0] != "=" }
+    guard others.count == 1, case let place = others[0], options.exclusion[place] == "&&",
+      (SQLType.plainRanges + [.numrange]).contains(table.type(of: parts[place]).withoutDomain)
+    else { return nil }
+    let (keys, range) = (operands.indices.map { "k\($0)" }, "k\(place)")
+    let list = zip(operands, keys).map { "\($0) AS \($1)" }.joined(separator: ", ")
+    let groups = keys.count == 1 ? "" : "PARTITION BY " + keys.filter { $0 != range }.joined(separator: ", ")
+    let both = (keys.map { $0 == range ? "former" : $0 } + keys).joined(separator: ", ")
+    return "WITH a AS MATERIALIZED (SELECT \(list) FROM \(rows)) SELECT \(both) FROM "
+      + "(SELECT *, pg_catalog.lag(\(range)) OVER (\(groups) ORDER BY \(range)) AS former FROM a "
+      + "WHERE NOT pg_catalog.isempty(\(range))) b WHERE former && \(range) LIMIT 1"
   }
 
   private func conflict(_ operands: [String], in rows: String) -> String {

@@ -197,3 +197,22 @@ DROP TABLE payment;
 --> DROP TABLE
 DROP TABLE customer;
 --> DROP TABLE
+
+-- A new exclusion constraint compares each range with its neighbour.
+-- unpartitioned: partitioned tables have no exclusion constraints
+CREATE TABLE stay (room numeric, nights numrange);
+--> CREATE TABLE
+INSERT INTO stay SELECT g % 2, numrange(g, g + 2) FROM generate_series(-20, 2000) g;
+--> INSERT 0 2021
+INSERT INTO stay VALUES (0, 'empty'), (0, 'empty'), (0, NULL), (NULL, '(,)'), (NULL, '(,)'), (0, '(,-20)'), (0, '[2002,2002]');
+--> INSERT 0 7
+ALTER TABLE stay ADD CONSTRAINT free EXCLUDE USING gist (room WITH =, nights WITH &&);
+--> ALTER TABLE
+ALTER TABLE stay DROP CONSTRAINT free;
+--> ALTER TABLE
+ALTER TABLE stay ADD EXCLUDE USING gist (nights WITH &&) WHERE (room IS NOT NULL);
+--> ERROR 23P01: could not create exclusion constraint "stay_nights_excl"
+INSERT INTO stay VALUES (0.0, '(9.5,9.75]');
+--> INSERT 0 1
+ALTER TABLE stay ADD EXCLUDE USING gist (nights WITH &&, room WITH =);
+--> ERROR 23P01: could not create exclusion constraint "stay_nights_room_excl"
