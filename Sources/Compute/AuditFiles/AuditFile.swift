@@ -23,6 +23,30 @@ final class AuditFile {
 
   init(folder: String, name: String) { (self.folder, self.name, chain) = (folder, name, AuditChain(file: name)) }
 
+  /// A file that an earlier process has left.
+  init(folder: String, name: String, finalChain: AuditChain) {
+    (self.folder, self.name, chain, isFinal) = (folder, name, finalChain, true)
+  }
+
+  /// Makes the whole lines of a file without a final anchor durable, and removes a torn one. nil if the file has that anchor, is
+  /// damaged, or its process is still stopping. Blocks.
+  nonisolated static func recover(_ name: String, in folder: String) throws(FileError) -> AuditChain? {
+    let path = folder + "/" + name
+    var status = stat()
+    guard stat(path, &status) == 0, status.st_mode & S_IWUSR != 0 else { return nil }
+    let descriptor = open(path, O_WRONLY | O_CLOEXEC)
+    guard descriptor >= 0 else { throw FileError("open", path) }
+    defer { close(descriptor) }
+    guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else { return nil }
+    let check = AuditFileCheck(file: name, try FileSystem.read(path), anchors: [])
+    guard check.problem == nil else { return nil }
+    guard ftruncate(descriptor, check.bytes) == 0, fsync(descriptor) == 0 else { throw FileError("sync", path) }
+    return check.chain
+  }
+
+  /// Marks it as having its final anchor.
+  func makeReadOnly() { chmod(path, 0o400) }
+
   deinit { if let descriptor { close(descriptor) } }
 
   /// Whether it is too large or too old for further lines, or has been deleted.
@@ -50,6 +74,7 @@ final class AuditFile {
     try FileSystem.createDirectory(folder)
     let created = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard created >= 0 else { throw FileError("create", path) }
+    flock(created, LOCK_EX | LOCK_NB)
     descriptor = created
     return created
   }

@@ -4,10 +4,14 @@ package struct AuditFileCheck: Sendable {
   package private(set) var lines = 0
   package private(set) var unanchoredLines = 0
   package private(set) var problem: String?
+  /// After the whole lines, and their length.
+  private(set) var chain: AuditChain
+  private(set) var bytes = 0
 
   package init(file: String, _ content: [UInt8], anchors: [AuditAnchor]) {
     let hashes = Dictionary(grouping: anchors, by: \.lines)
-    var (chain, rest) = (AuditChain(file: file), content[...])
+    var rest = content[...]
+    chain = AuditChain(file: file)
     while problem == nil, let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
       if !chain.accepts(rest[...end]) {
         problem = "line \(chain.lines) was changed, or does not follow the line before it"
@@ -16,7 +20,7 @@ package struct AuditFileCheck: Sendable {
       } else {
         lines += 1
       }
-      rest = rest[(end + 1)...]
+      (rest, bytes) = (rest[(end + 1)...], end + 1)
     }
     guard problem == nil else { return }
     let anchored = hashes.keys.max() ?? 0

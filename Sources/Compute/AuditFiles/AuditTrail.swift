@@ -3,7 +3,7 @@ import Glibc
 import Logging
 import Monitoring
 
-/// A loop's audit files: writes their lines, syncs them each second, and anchors them in the metadata log. Before the first line, it
+/// A loop's audit files: writes their lines, syncs them each second, and anchors them in the metadata log. Before the node's first line, it
 /// has no file, timer or thread.
 @LoopActor
 package final class AuditTrail {
@@ -57,6 +57,21 @@ package final class AuditTrail {
     }
   }
 
+  /// Gives the files of this loop's earlier processes their final anchors, if a crash has prevented that. Call it before `add`.
+  package func recover() {
+    let names = ((try? FileSystem.list(folder)) ?? []).filter { $0.hasSuffix("Z-\(writer).jsonl") }
+    guard !names.isEmpty else { return }
+    start()
+    LoopActor.start { [self, folder] in
+      for name in names {
+        do {
+          guard let chain = try await worker?.run({ try AuditFile.recover(name, in: folder) }) ?? nil else { continue }
+          files.insert(AuditFile(folder: folder, name: name, finalChain: chain), at: 0)
+        } catch { log.error("the last lines of an audit file stay without an anchor: \(error)") }
+      }
+    }
+  }
+
   /// Anchors all lines, if the metadata log answers.
   package func close() async {
     timer?.cancel()
@@ -72,11 +87,14 @@ package final class AuditTrail {
     let file = AuditFile(folder: folder, name: time.filter { $0 != "-" && $0 != ":" } + "-\(writer).jsonl")
     files.append(file)
     (pauseSeconds, nextAnchor) = (1, 0)
-    if timer == nil {
-      worker = WorkerThread(name: "audit")
-      timer = LoopTimer(everyMilliseconds: 1000) { [weak self] in LoopActor.start { await self?.keep() } }
-    }
+    start()
     return file
+  }
+
+  private func start() {
+    guard timer == nil else { return }
+    worker = WorkerThread(name: "audit")
+    timer = LoopTimer(everyMilliseconds: 1000) { [weak self] in LoopActor.start { await self?.keep() } }
   }
 
   private func keep() async {
@@ -97,7 +115,10 @@ package final class AuditTrail {
         return log.warning("cannot anchor \(file.path) in the metadata log, and tries again: \(error)")
       }
       file.anchor = anchor
-      if anchor.isFinal { files.removeAll { $0 === file } }
+      if anchor.isFinal {
+        file.makeReadOnly()
+        files.removeAll { $0 === file }
+      }
       nextAnchor = Loop.now + pauseSeconds * 1_000_000_000
       pauseSeconds = min(2 * pauseSeconds, Self.longestPauseSeconds)
     }

@@ -195,6 +195,7 @@ package final class ComputeNode {
     // The first loop has just recorded the node's address and its loops.
     if !isFirstLoop { try await metadata.catchUp() }
     coordinator.abandonLeftovers(of: services.nodeID)
+    services.auditTrail?.recover()
     // One that was leaving when it stopped may have given its ports to a successor.
     if metadata.image.nodes[configuration.nodeID]?.drainSeconds == nil {
       services.loop.membership.open(log: metadata, shards: storage)

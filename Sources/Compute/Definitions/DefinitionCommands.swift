@@ -190,6 +190,7 @@ struct DefinitionCommands {
       }
     }
     if isCascade { ids = try referencingTables(ids) }
+    session.state.audit?.truncates(ids, text)
     for id in ids { try session.transactionCommands.checkNotInUse(id, for: "TRUNCATE") }
     for table in ids.compactMap({ session.image.tables[$0] })
     where restartIdentity && table.columns.contains(where: { $0.sequenceID != nil }) {

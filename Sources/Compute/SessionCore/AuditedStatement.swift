@@ -18,6 +18,9 @@ struct AuditedStatement {
 
   /// A routine can build any number of different statements.
   private static let maximumUses = 1000
+  private static let maximumBytes = 1 << 20
+  /// Of the client's text in a statement's later lines. A long script may have thousands of those.
+  private static let repeatedBytes = 200
 
   var text: String
   /// The text with placeholders for its literals, if its plan has that.
@@ -26,6 +29,7 @@ struct AuditedStatement {
   /// The last refusal that a routine of the statement has met.
   var refusal: String?
   private var uses: Set<Use> = []
+  private var repeated: String?
 
   init(text: String, template: String? = nil, parameters: [String] = []) {
     (self.text, self.template, self.parameters) = (text, template, parameters)
@@ -35,6 +39,32 @@ struct AuditedStatement {
   mutating func add(_ use: Use) -> Bool {
     if uses.count == Self.maximumUses { uses = [] }
     return uses.insert(use).inserted
+  }
+
+  /// For its next line. Only the first has the whole text and the parameters.
+  mutating func shown(isQuery: Bool) -> (text: String, parameters: [String]) {
+    if let repeated { return (repeated, []) }
+    let shown = isQuery ? text : Self.masked(text)
+    repeated = Self.cut(shown, at: Self.repeatedBytes)
+    return (Self.cut(shown), shown == text ? parameters.map { Self.cut($0) } : [])
+  }
+
+  static func cut(_ text: String, at bytes: Int = maximumBytes) -> String {
+    guard case let rest = text.utf8.count - bytes, rest > 0 else { return text }
+    return String(decoding: text.utf8.prefix(bytes), as: UTF8.self) + " [and \(rest) more bytes]"
+  }
+
+  /// Also ends at SET PASSWORD behind a comment or within a string, because the audit has the texts as clients have sent them.
+  static func masked(_ statement: String) -> String {
+    let text = PasswordMask.shown(statement)
+    let words = text.utf8.split { !(0x61...0x7a).contains($0 | 0x20) }
+    func spells(_ word: Substring.UTF8View, _ lower: String) -> Bool {
+      word.elementsEqual(lower.utf8) { $0 | 0x20 == $1 }
+    }
+    guard text == statement,
+      let (_, last) = zip(words, words.dropFirst()).first(where: { spells($0, "set") && spells($1, "password") })
+    else { return text }
+    return String(decoding: text.utf8[..<last.endIndex], as: UTF8.self) + " [omitted]"
   }
 }
 
@@ -47,10 +77,17 @@ extension AuditRules {
     guard let role = image.role(named: role) else { return false }
     // Privileges of owners and of PUBLIC do not count.
     let auditors = image.inheritedRoles(of: role.id)
+    func grants(on id: ObjectID) -> [PrivilegeGrant] {
+      let onSchema = image.relation(id).flatMap { image.grants[$0.schemaID] } ?? []
+      return ((image.grants[id] ?? []) + onSchema.filter { $0.scope == .contents }).filter {
+        $0.grantee.map(auditors.contains) == true
+      }
+    }
     return access.contains { needed in
-      let onSchema = image.relation(needed.relation).flatMap { image.grants[$0.schemaID] } ?? []
-      return ((image.grants[needed.relation] ?? []) + onSchema.filter { $0.scope == .contents }).contains { grant in
-        guard let grantee = grant.grantee, auditors.contains(grantee) else { return false }
+      // Relatives may number their columns differently, so a grant on any of those counts.
+      let ofRelatives = image.tables(sharingRowsWith: needed.relation).flatMap(grants)
+      if ofRelatives.contains(where: { !$0.privileges.isDisjoint(with: needed.privileges) }) { return true }
+      return grants(on: needed.relation).contains { grant in
         guard case .column(let attribute) = grant.scope else {
           return !grant.privileges.isDisjoint(with: needed.privileges)
         }
@@ -60,12 +97,22 @@ extension AuditRules {
   }
 }
 
+extension Image {
+  /// The table's partitions and child tables, and the tables of which it is one.
+  fileprivate func tables(sharingRowsWith id: ObjectID) -> [ObjectID] {
+    func ancestors(of id: ObjectID) -> [ObjectID] {
+      let parents = tables[id]?.partition.map { [$0.parentID] } ?? inheritance.parents(of: id).map(\.id)
+      return parents + parents.flatMap(ancestors)
+    }
+    return ancestors(of: id) + (family(of: id) + inheritance.descendants(of: id)).map(\.id).filter { $0 != id }
+  }
+}
+
 extension Statement {
-  /// nil for a statement whose plan is audited.
+  /// nil for a statement that is audited with its tables.
   package var auditClass: AuditRules.Class? {
     switch self {
-    case .select, .insert, .update, .delete, .merge, .call, .copy: nil
-    case .truncate: .write
+    case .select, .insert, .update, .delete, .merge, .call, .copy, .truncate: nil
     case .block: .function
     case .createRole, .alterRole, .dropRole, .grant, .dropOwned, .reassignOwned, .storeSetting(_?, _, _): .role
     case .createTable, .alterTable, .alterObject, .createIndex, .createSequence, .alterSequence, .createView,

@@ -29,7 +29,7 @@ package struct SessionAudit {
   /// The session begins a statement.
   func begin(_ command: PreparedCommand, _ parameters: [StoredValue]) {
     guard !session.auditState.hasParts else {
-      if session.activity.parts == nil || command.tree?.auditClass == .write { runs(command, isNamed: false) }
+      if session.activity.parts == nil, let kind = command.tree?.auditClass { runs(kind, nil) }
       return
     }
     let values = zip(rules.recordsParameters ? parameters : [], command.parameterTypes).map {
@@ -40,13 +40,13 @@ package struct SessionAudit {
   }
 
   /// For statements without a plan; others are ignored.
-  package func runs(_ command: PreparedCommand, isNamed: Bool = true) {
-    guard let kind = command.tree?.auditClass else { return }
-    let text = isNamed ? command.wholeText : nil
-    guard case .truncate(let names, _, _)? = command.tree else { return runs(kind, text) }
-    let tables = names.compactMap { try? session.catalog.table($0).id }
+  package func runs(_ command: PreparedCommand) {
+    if let kind = command.tree?.auditClass { runs(kind, command.wholeText) }
+  }
+
+  package func truncates(_ tables: [ObjectID], _ text: String) {
     record(
-      .init(kind: kind, command: "TRUNCATE", substatement: substatement(text), written: tables),
+      .init(kind: .write, command: "TRUNCATE", substatement: substatement(text), written: tables),
       tables.map { RequiredAccess(relation: $0, privileges: [.delete, .truncate]) })
   }
 
@@ -79,19 +79,18 @@ package struct SessionAudit {
   /// - Parameter text: nil: the statement that has last begun.
   package func refused(_ message: String, in text: String? = nil, isInRoutine: Bool = false) {
     guard exchange(&session.auditState.statement.refusal, with: isInRoutine ? message : nil) != message else { return }
-    let statement = PasswordMask.shown(text ?? session.auditState.statement.text)
-    add("refusal", [("error", .text(message)), ("statement", .bounded(statement))])
+    let statement = AuditedStatement.masked(text ?? session.auditState.statement.text)
+    add("refusal", [("error", .text(message)), ("statement", .text(AuditedStatement.cut(statement)))])
   }
 
   private func substatement(_ text: String?) -> ExactText? {
     let statement = session.auditState.statement
-    return text.flatMap { $0 == statement.text || $0 == statement.template ? nil : ExactText($0) }
+    return text.flatMap { $0.isEmpty || $0 == statement.text || $0 == statement.template ? nil : ExactText($0) }
   }
 
   private func record(_ use: AuditedStatement.Use, _ access: [RequiredAccess]) {
     let image = session.image
     guard rules.selects(use, access, in: image), session.auditState.statement.add(use) else { return }
-    let statement = session.auditState.statement
     var members: Members = [("class", .text(use.kind.rawValue))]
     if let command = use.command { members.append(("command", .text(command))) }
     for (name, objects) in [("read", use.read), ("written", use.written), ("called", use.called)]
@@ -99,13 +98,14 @@ package struct SessionAudit {
       members.append((name, .texts(objects.map { Self.name(of: $0, in: image) })))
     }
     // A query cannot set a password, so no words in it may hide it.
-    func shown(_ text: String, isOwn: Bool) -> String { isOwn && use.command != nil ? text : PasswordMask.shown(text) }
-    let text = shown(statement.text, isOwn: use.substatement == nil && session.activity.command?.kind != .other)
-    members.append(("statement", .bounded(text)))
-    if let inner = use.substatement { members.append(("substatement", .bounded(shown(inner.text, isOwn: true)))) }
-    if !statement.parameters.isEmpty, text == statement.text {
-      members.append(("parameters", .texts(statement.parameters.map(AuditTrail.Value.cut))))
+    let isQuery = use.command != nil && use.substatement == nil && session.activity.command?.kind != .other
+    let (text, parameters) = session.auditState.statement.shown(isQuery: isQuery)
+    members.append(("statement", .text(text)))
+    if let inner = use.substatement?.text {
+      members.append(
+        ("substatement", .text(AuditedStatement.cut(use.command == nil ? AuditedStatement.masked(inner) : inner))))
     }
+    if !parameters.isEmpty { members.append(("parameters", .texts(parameters))) }
     add("statement", members)
   }
 
@@ -144,15 +144,4 @@ extension SessionAudit.Members {
       ("pid", .number(Int(client?.processID ?? 0))), ("user", .text(user)), ("database", .text(database)),
     ]
   }
-}
-
-extension AuditTrail.Value {
-  private static let maximumBytes = 1 << 20
-
-  fileprivate static func cut(_ text: String) -> String {
-    guard case let rest = text.utf8.count - maximumBytes, rest > 0 else { return text }
-    return String(decoding: text.utf8.prefix(maximumBytes), as: UTF8.self) + " [and \(rest) more bytes]"
-  }
-
-  fileprivate static func bounded(_ text: String) -> Self { .text(cut(text)) }
 }

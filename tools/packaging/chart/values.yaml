@@ -42,6 +42,8 @@ compute:
   replicas: 2
   # Keeps compute nodes on the old image while the others are upgraded. Empty: `image`.
   image: ""
+  # An existing ReadWriteMany claim for the access audit. Without one, a pod's audit files end with it.
+  auditClaim: ""
   options: []
   resources:
     requests: {cpu: 250m, memory: 512Mi}

@@ -47,7 +47,7 @@ struct LogVerify: AsyncParsableCommand {
       report.nodes = try await verifyStopped(stopped)
       report.compareStopped()
       if wanted != nil { report.problems.append("a head can be checked only on a running cluster") }
-      try audit.check(.init(), data: data, &report)
+      audit.skip(data: data, &report)
     } else {
       try await verifyRunning(&report, wanted)
     }
@@ -69,7 +69,8 @@ struct LogVerify: AsyncParsableCommand {
     var anchors = AuditVerification.Anchors()
     for record in export.records { anchors.learn(record) }
     try audit.check(anchors, data: nil, cluster: export.head.head.clusterID.hexadecimal, &report)
-    StandardStream.output.write(json ? JSONOutput.text(report) + "\n" : report.text + "The export is intact.\n")
+    let verdict = report.isGood ? "The export is intact.\n" : "The audit files do not match the export.\n"
+    StandardStream.output.write(json ? JSONOutput.text(report) + "\n" : report.text + verdict)
     if !report.isGood { throw ExitCode(1) }
   }
 

@@ -3,12 +3,14 @@
 import contextlib
 import hashlib
 import json
+import os
 import pathlib
+import signal
 import sys
 
 import psycopg
 import pymysql
-from operating import connect, eventually, run
+from operating import connect, eventually, processes, run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 folder = pathlib.Path(data, "compute-1/audit")
@@ -78,6 +80,15 @@ def chosen_tables():
     for truncate in db.execute, mysql("abc", "abc").execute:
         truncate("truncate pay")
     expect("command written", *[("TRUNCATE", ["public.pay"])] * 2)
+    ann.execute("truncate person cascade")
+    expect("written", (["public.person", "public.pay"],))
+    db.execute("""
+        create table tree (id int) partition by list (id); create table leaf partition of tree default;
+        create table base (id int); create table heir () inherits (base); grant select on tree, heir to auditor""")
+    db.execute("table leaf; table base")
+    expect("read", (["public.leaf"],), (["public.base"],))
+    ann.execute("do $$begin " + "".join(f"delete from pay where id = {n}; " for n in range(50)) + "end$$")
+    assert [len(text) > 250 for (text,) in new("statement")] == [True] + [False] * 49
 
 
 def refusals():
@@ -105,7 +116,7 @@ def chosen_roles():
     ann.execute("do $$begin execute 'create temp table ' || 'made (a int)'; end$$")
     expect("class substatement", ("function", None), ("ddl", "create temp table made (a int)"))
     ann.execute("alter role ann password 'secret'")
-    mysql().execute("set password = password('secret')")
+    mysql().execute("/* app */ set password = password('secret')")
     lines = new("class", "statement", "substatement")
     assert [line[0] for line in lines if line[0] != "read"] == ["role", "role"] and "secret" not in str(lines), lines
     db.execute("alter role ann reset all")
@@ -138,13 +149,18 @@ def linked(name, lines):
 
 
 def forgeries():
+    connect(port)
+    os.kill(next(process["pid"] for process in processes(kunlog, data) if process["name"] == "compute-1"), signal.SIGKILL)
+    eventually("the next process anchors the files", lambda: not any(file.stat().st_mode & 0o200 for file in folder.iterdir()))
     run(kunlog, "quickstart", "stop", "--data", data)
+    verify("the access audit is not checked", status=0)
     run(kunlog, "quickstart", "--data", data, "--detach")
     verify("; 0 have no anchor", status=0)
     run(kunlog, "log", "export", f"{data}/export", "--data", data)
     offline = ["--data", f"{data}/export", "--audit", folder]
     verify("; 0 have no anchor", *offline, status=0)
     file = max(folder.iterdir(), key=lambda path: path.stat().st_size)
+    file.chmod(0o600)
     whole = file.read_bytes()
     lines = whole.splitlines(keepends=True)
     assert linked(file.name, lines) == whole
@@ -153,7 +169,7 @@ def forgeries():
         (b"".join(lines[:-1]), "cut off"), (linked(file.name, lines + lines[:1]), "was added"),
     ]:
         file.write_bytes(forged)
-        verify(says)
+        verify(says, "--data", data, "--audit-since", "1s")
         verify(says, *offline)
     file.unlink()
     verify("is missing")

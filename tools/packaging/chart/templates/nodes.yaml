@@ -76,6 +76,9 @@ spec:
         {{- if not $hasData }}
         - {name: data, emptyDir: {}}
         {{- end }}
+        {{- with $values.auditClaim }}
+        - {name: audit, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
       containers:
         - name: kunlog
           args:
@@ -108,6 +111,9 @@ spec:
             - --postgres=0.0.0.0:5432
             - --mysql=0.0.0.0:3306
             {{- end }}
+            {{- if $values.auditClaim }}
+            - --audit=/audit
+            {{- end }}
             {{- range $values.options }}
             - {{ quote . }}
             {{- end }}
@@ -132,6 +138,9 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 30
           {{- include "kunlog.container" (list $ $values) | nindent 10 }}
+            {{- if $values.auditClaim }}
+            - {name: audit, mountPath: /audit}
+            {{- end }}
   {{- if $hasData }}
   volumeClaimTemplates:
     - metadata: {name: data}
