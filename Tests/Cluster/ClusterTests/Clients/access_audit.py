@@ -15,7 +15,7 @@ from operating import connect, eventually, processes, run
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 folder = pathlib.Path(data, "compute-1/audit")
 db = connect(port)
-seen = set()
+seen: set[str] = set()
 
 
 def new(*members):
@@ -32,7 +32,8 @@ def expect(members, *lines):
 
 
 def mysql(user="ann", password="secret"):
-    return pymysql.connect(host="127.0.0.1", port=port + 3, user=user, password=password, database="public", autocommit=True).cursor()
+    session = pymysql.connect(host="127.0.0.1", port=port + 3, user=user, password=password, database="public", autocommit=True)
+    return session.cursor()
 
 
 def fails(action, *arguments):
