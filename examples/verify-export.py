@@ -69,6 +69,7 @@ def verify(lines, kept):
     keys = [line.split() for line in end["keys"]]
     keys = keys[[key[0] for key in keys].index(kept["key"]):]
     for before, key in zip(keys, keys[1:], strict=False):
+        require(len(key) == 2, "a later key is not endorsed by the one before it")
         check_signature(before[0], base64.b64decode(key[1]), f"kunlog signing key\n{key[0]}\n")
     text = (f"kunlog/{head['cluster_id']}\n{len(leaves)}\n{base64.b64encode(root(leaves)).decode()}\n"
             f"records {head['count']} {head['first_index']} {head['record_index']} {head['root']} {head['chain_hash']}\n"

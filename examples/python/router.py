@@ -73,7 +73,7 @@ class Router:
             gone = list(self.tables) if update.begins_snapshot else [*update.dropped_table_ids, *(t.id for t in update.tables)]
             former = {number: self.tables.pop(number) for number in gone if number in self.tables}
             for table in former.values():
-                del self.names[table.database, f"{table.schema}.{table.name}"]
+                self.names.pop((table.database, f"{table.schema}.{table.name}"), None)
             for table in update.tables:
                 self.tables[table.id] = self.names[table.database, f"{table.schema}.{table.name}"] = table
             for number in list(self.shards) if update.begins_snapshot else update.dropped_shard_ids:

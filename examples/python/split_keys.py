@@ -2,6 +2,7 @@
 
 import datetime
 import decimal
+import re
 import uuid
 
 OTHER, INTEGER, TEXT, TRIMMED_TEXT, DECIMAL, BYTES, LOWER_CASE, TRIMMED_UPPER_CASE = range(8)
@@ -54,6 +55,10 @@ def stored(key, text):
     """What is hashed for a key's text. Raises ValueError or KeyError if only the cluster can tell."""
     if text is None:
         return None
+    # A column with a precision may round the key, and `oid` wraps negative numbers.
+    precision = re.match(r"(?:numeric\(\d+,|time\w*\()(-?\d+)\)", key.type)
+    if (precision and may_be_rounded(text, int(precision[1]))) or (key.type == "oid" and text.startswith("-")):
+        return ask()
     if key.form == INTEGER:
         return integer(key, text)
     if key.form == BYTES and key.type == "uuid":
@@ -69,6 +74,11 @@ def stored(key, text):
     if key.form in (LOWER_CASE, TRIMMED_UPPER_CASE):
         return (text.lower() if key.form == LOWER_CASE else text.rstrip(" ").upper()).encode() if text.isascii() else ask()
     return ask()
+
+
+def may_be_rounded(text, scale):
+    fraction = re.search(r"\.(\d*)", text)
+    return "e" in text.lower() or len(fraction[1].rstrip("0") if fraction else "") > scale
 
 
 def ask():

@@ -290,7 +290,7 @@ final class TableAlteration {
       }
       run.learn(try await session.append(run.recording(recorded), preconditions: [version]))
     } catch {
-      await run.fail(error.message)
+      await run.fail(error)
       throw error
     }
     isRecorded = true
@@ -312,7 +312,7 @@ final class TableAlteration {
       let valid = validated.map { TableAction.validateForeignKey($0) }
       try await run.complete(valid.isEmpty ? [] : [.alterTable(id, valid)])
     } catch {
-      await run.fail(error.message)
+      await run.fail(error)
       throw error
     }
   }

@@ -3,6 +3,7 @@ import Execution
 import Metadata
 import SQLTypes
 import SessionCore
+import StorageModel
 
 /// A change of a table that the log knows while it is carried out (`SchemaChange`), because rows are copied before it
 /// takes effect, or checked afterwards, while others write. If this compute node ends before, a manager has the log take
@@ -45,7 +46,7 @@ final class SchemaChangeRun {
     do {
       try await untilCopied()
     } catch {
-      await fail(error.message)
+      await fail(error)
       throw error
     }
   }
@@ -145,10 +146,10 @@ final class SchemaChangeRun {
   }
 
   /// The log takes back what was recorded. Returns once it has, or after a first failure; then the attempts continue.
-  func fail(_ reason: String) async {
+  func fail(_ error: SQLError) async {
     guard let id else { return }
     self.id = nil
-    await session.services.fail(id, reason).value
+    await session.services.fail(id, error.recordedMessage).value
   }
 }
 

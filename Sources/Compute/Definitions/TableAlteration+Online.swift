@@ -168,7 +168,7 @@ extension DefinitionCommands {
       try await checkRows(for: draft, in: table, scope)
       try await run.complete([])
     } catch {
-      await run.fail(error.message)
+      await run.fail(error)
       guard draft.isUnique, error.sqlState == .systemError else { throw error }
       throw SQLError(
         .uniqueViolation, "could not create unique index \"\(relation)\"", detail: error.detail, table: table.name)

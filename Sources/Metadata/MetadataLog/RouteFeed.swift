@@ -48,14 +48,21 @@ package struct RouteFeed: Sendable {
   }
 
   private func tables(touchedBy record: Record, before: Image) -> [ObjectID] {
-    let concernsAll = record.events.contains {
-      switch $0 {
-      case .clusterRestored, .databaseAltered, .schemaAltered, .type: true
-      default: false
+    var touched = Set(EventSubject.of(record.events, before).compactMap(\.tableID))
+    func add(where concerns: (TableDefinition) -> Bool) {
+      touched.formUnion(image.tables.values.filter(concerns).map(\.id))
+    }
+    for event in record.events {
+      switch event {
+      case .clusterRestored: add { _ in true }
+      case .databaseAltered(let database) where database.name != before.databases[database.id]?.name: add { _ in true }
+      case .schemaAltered(let schema) where schema.name != before.schemas[schema.id]?.name:
+        add { $0.schemaID == schema.id }
+      case .type(.altered): add { image.isSplit($0.id) }
+      default: break
       }
     }
-    let subjects = EventSubject.of(record.events, before).compactMap(\.tableID)
-    return Set(concernsAll ? subjects + image.tables.keys : subjects).sorted()
+    return touched.sorted()
   }
 
   /// At least one.

@@ -16,6 +16,7 @@ final class RouteService {
   private static let maximumKeys = 10_000
   private static let tickMilliseconds = 250
   private static let bookmarkNanoseconds: UInt64 = 700_000_000
+  private static let turnNanoseconds: UInt64 = 5_000_000
   private static let leaderlessMilliseconds: UInt64 = 3_000
 
   var probe: (any StorageProbe)?
@@ -25,6 +26,8 @@ final class RouteService {
   private var probed: Set<ShardID> = []
   private var watchers = 0
   private var timer: LoopTimer?
+  /// The work for routers since their last pause, and when that pause ends.
+  private var (workNanoseconds, pauseEnd): (UInt64, UInt64) = (0, 0)
   private var waiting: [UnsafeContinuation<Void, Never>] = []
 
   init(_ service: MetadataService, past: PastImages) {
@@ -79,7 +82,10 @@ final class RouteService {
     var (feed, place) = (RouteFeed(first), SubscriptionCursor.Request())
     (place.afterIndex, place.allowsImage, place.filter) = (first.index, true, RouteFeed.filter)
     var (cursor, lastSent) = (SubscriptionCursor(place), UInt64(0))
-    var updates = resumed == nil || request.wantSnapshot ? feed.snapshot(of: first, leaders: leaders) : []
+    var updates: [RouteFeed.Update] = []
+    if resumed == nil || request.wantSnapshot {
+      updates = try await paced { feed.snapshot(of: first, leaders: leaders) }
+    }
     while !context.isCancelled {
       for update in exchange(&updates, with: []) {
         try await writer.send(update)
@@ -88,10 +94,10 @@ final class RouteService {
       try checkAccess(context)
       switch cursor.next(service.machine.state, credit: .max, isBookmarkDue: false) {
       case .records(let elements):
-        for element in elements { updates += feed.updates(for: element.record, leaders: leaders) }
+        for element in elements { updates += try await paced { feed.updates(for: element.record, leaders: leaders) } }
         // A router that is far behind must not block the loop.
         try await loopSleep(milliseconds: 0)
-      case .image(let image): updates = feed.snapshot(of: image, leaders: leaders)
+      case .image(let image): updates = try await paced { feed.snapshot(of: image, leaders: leaders) }
       case .readLog(let index): try await service.read(from: index, readsArchive: false, into: &cursor)
       default:
         let update = feed.update(reaching: service.machine.image, leaders: leaders)
@@ -102,6 +108,19 @@ final class RouteService {
         }
       }
     }
+  }
+
+  /// All routers together get at most half of the loop's time, in short turns. Otherwise many of them could cause an election.
+  private func paced(_ work: () -> [RouteFeed.Update]) async throws -> [RouteFeed.Update] {
+    while case let now = Loop.now, now < pauseEnd {
+      try await loopSleep(milliseconds: Int(pauseEnd - now) / 1_000_000 + 1)
+    }
+    let start = Loop.now
+    defer {
+      workNanoseconds += Loop.now - start
+      if workNanoseconds >= Self.turnNanoseconds { pauseEnd = Loop.now + exchange(&workNanoseconds, with: 0) }
+    }
+    return work()
   }
 
   /// nil if the router must begin with the present.

@@ -53,6 +53,9 @@ import Testing
         note("other"), note("first", principal: "somebody else"),
         AppendRequest(principal: "tester", requestID: id, commands: [.setSetting(name: "a", value: "1")]),
         AppendRequest(principal: "tester", requestID: id, commands: [table("u")]),
+        AppendRequest(principal: "tester", requestID: id, commands: note("first").commands + note("first").commands),
+        AppendRequest(
+          principal: "tester", requestID: id, commands: note("first").commands + [.setSetting(name: "a", value: "1")]),
       ] {
         let rejection = await rejection(client, other)
         #expect(rejection?.message == "request 1 of me was asked before with other content")

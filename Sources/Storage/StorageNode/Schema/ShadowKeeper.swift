@@ -4,6 +4,7 @@ import Metadata
 import Replica
 import SQLTypes
 import StorageEngine
+import StorageModel
 
 /// Has the shard's replicas copy tablets for schema changes that are under way (`SchemaChangeWork.copies`), and tells
 /// the metadata log how far the leader's copies are. It compares states, like `SchemaReconciler`, so a new leader
@@ -134,8 +135,8 @@ final class ShadowKeeper {
   private func tell(_ item: Wanted, _ shadow: TabletShadow) async {
     let id = item.change.plan.id
     if let error = shadow.failure {
-      let reason = String("\(error.sqlState.rawValue) \(error.message)".prefix(250))
-      logger.notice("schema change \(id) fails: \(reason)")
+      let reason = String("\(error.sqlState.rawValue) \(error.recordedMessage)".prefix(250))
+      logger.notice("schema change \(id) fails: \(error.message.prefix(250))")
       _ = await feed.record([.schemaChange(.fail(id, reason: reason))])
       return
     }

@@ -17,10 +17,9 @@ struct HistoryOptions: ParsableArguments {
 
   /// The verified export that `--data` names; nil if it names no file.
   func export() throws -> HistoryExport? {
-    guard let path = cluster.data, cluster.endpoints == nil, FileSystem.exists(path), !FileSystem.isDirectory(path)
-    else {
-      return nil
-    }
+    guard let path = cluster.data, cluster.endpoints == nil, !FileSystem.isDirectory(path),
+      FileSystem.exists(path) || path.hasSuffix(".jsonl")
+    else { return nil }
     let export = try HistoryExport(path: path)
     if let head { try export.check(against: try HeadFile.read(head)) }
     return export
@@ -106,6 +105,12 @@ extension HeadFile {
         let found = try await client.consistency(from: permanentCount, isPermanent: true).first
         return hasPermanentRecords(of: found) ? nil : mismatch(found, permanentRoot)
       }
-    } catch { return "cannot check the given head: \(error)" }
+    } catch {
+      guard let permanentCount, let present = try? await client.head().permanentCount, present < permanentCount else {
+        return "cannot check the given head: \(error)"
+      }
+      return
+        "the log has \(present) permanent records, and the head \(permanentCount): it was cut, or rebuilt without its history"
+    }
   }
 }

@@ -22,6 +22,12 @@ struct MetaBackup: AsyncParsableCommand {
       It contains no table rows; kunlog backup saves both rows and metadata.
       """)
 
+  static let secretsWarning = """
+    warning: this backup lacks passwords and the signing key, because only an admin may read them. After a restore, earlier \
+    heads do not match new exports, and each role needs: kunlog access password ROLE
+
+    """
+
   @OptionGroup var cluster: ClusterOptions
 
   @Flag(name: .long, help: "Back up only the current metadata, without the log's records.")
@@ -43,11 +49,7 @@ struct MetaBackup: AsyncParsableCommand {
     guard image.clusterID != nil, image.index > 0 else {
       throw CommandFailure(description: "The log does not contain a cluster yet: there is nothing to back up.")
     }
-    if image.lacksSecrets {
-      StandardStream.error.write(
-        "warning: this backup lacks passwords and the signing key, because only an admin may read them. "
-          + "After a restore, set each with: kunlog access password ROLE\n")
-    }
+    if image.lacksSecrets { StandardStream.error.write(Self.secretsWarning) }
     let path = self.path(image)
     guard !FileSystem.exists(path) else {
       throw CommandFailure(description: "\(path) exists. A backup overwrites nothing: name another file.")

@@ -170,7 +170,9 @@ struct MetaRebuild: AsyncParsableCommand {
       print("The storage node at \(copy.source) has the metadata up to index \(index).")
     }
     if plan.contents.header.historyAfter == nil {
-      print("The new log begins there. Keep your backups for the history before it.")
+      print(
+        "The new log begins there, and lacks the earlier history: saved heads and the access audit's anchors will not match it. "
+          + "Keep your backups and exports.")
     }
     for decision in plan.decided where decision.isCertain { print("Transaction \(decision.text).") }
     let doubts = plan.decided.filter { !$0.isCertain }

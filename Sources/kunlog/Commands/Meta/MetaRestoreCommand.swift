@@ -61,6 +61,7 @@ struct MetaRestoreCommand: AsyncParsableCommand {
   func run() async throws {
     let contents = try BackupFile.read(backup)
     let report = BackupReport(backup, contents, sizeBytes: try FileSystem.size(backup))
+    if contents.image.lacksSecrets { StandardStream.error.write(MetaBackup.secretsWarning) }
     guard !check, let into else {
       StandardStream.output.write((json ? JSONOutput.text(report) : report.text) + "\n")
       return

@@ -129,3 +129,11 @@ run("psql", *CLIENT, "-Xq", "-v", "ON_ERROR_STOP=1", "past", input=log("schema",
 loaded = dump("past")
 assert loaded == defined, (set(loaded) - set(defined), set(defined) - set(loaded))
 assert "shop" not in log("schema") and "hunter2" not in log("schema", "--at", moment)
+
+# A table of this size is altered online, and the log records why that has failed.
+db.execute("create table large (id int primary key, e text)")
+db.execute("insert into large select g, 'hunter' || g from generate_series(1, 150001) g")
+db.execute("analyze large")
+run(kunlog, "table", "split", "large", "--into", 2, "--spread", "--alone", "--data", data)
+assert refused(db, "alter table large alter e type int using e::int") == "22P02"
+assert "hunter" not in log("show", "--kind", "SchemaChangeFailed", says="invalid input syntax for type integer")
