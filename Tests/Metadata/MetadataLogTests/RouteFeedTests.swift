@@ -10,8 +10,6 @@ import Testing
   func renamedSchema() throws {
     var fixture = try LogFixture()
     let schema = try #require(fixture.leader.image.schemaNames["public"])
-    let node = NodeDefinition(id: NodeID(rawValue: 11), role: .storage, name: "s", host: "h", port: 1)
-    try fixture.append(.registerNode(node), .createShard(name: "one", replicas: [node.id]))
     let columns = [ColumnDraft(name: "id", type: .int4)]
     try fixture.append(
       .createTable(TableDraft(schemaID: schema, name: "t", ownerID: WellKnown.firstRole, columns: columns)))
