@@ -146,7 +146,7 @@ final class AppendDesk {
       return .failure(RPCError(.dataLoss, "\(error)"))
     }
     guard let record else { return response(AppendAnswer(compactedResultAt: index)) }
-    guard request.mayHaveBecome(record), !request.differs(fromNotesOf: record) else {
+    guard request.mayHaveBecome(record) else {
       return .success(Response(.rejected(Self.otherContent(request.requestID, index)), omission))
     }
     return response(AppendAnswer(firstResult: record))
@@ -192,15 +192,5 @@ extension AppendDesk.Asker {
   init?(_ context: RPCContext) {
     guard let caller = context.identity as? AccessCaller else { return nil }
     self.init(caller: caller, address: context.peerAddress)
-  }
-}
-
-extension AppendRequest {
-  /// Since feature level 30, a record of notes lacks a digest only if its request had just these notes.
-  fileprivate func differs(fromNotesOf record: Record) -> Bool {
-    let notes = record.events.compactMap { event -> Command? in
-      if case .noteRecorded(let topic, let content) = event { .recordNote(topic: topic, content: content) } else { nil }
-    }
-    return record.requestDigest == 0 && !notes.isEmpty && notes.count == record.events.count && notes != commands
   }
 }

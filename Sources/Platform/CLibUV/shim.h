@@ -15,11 +15,31 @@ static inline void kunlog_counter_add(long *counter, long amount) { __atomic_add
 
 // CRC-32C by the processor's own instruction, where it has one.
 #if defined(__x86_64__)
-static inline int kunlog_crc32c_is_supported(void) { return __builtin_cpu_supports("sse4.2") != 0; }
-__attribute__((target("sse4.2"))) static inline unsigned kunlog_crc32c_update(
+static inline int kunlog_crc32c_is_supported(void) { return __builtin_cpu_supports("sse4.2") && __builtin_cpu_supports("pclmul"); }
+__attribute__((target("sse4.2,pclmul"))) static inline unsigned kunlog_crc32c_update(
     unsigned state, const void *bytes, unsigned long count) {
+  typedef long long pair __attribute__((vector_size(16)));
   const unsigned char *next = (const unsigned char *)bytes;
   unsigned long long wide = state;
+  // The instruction takes three cycles, but one can begin in each. So a page is summed in three lanes at once. A multiplication by
+  // x^(8 * 1360 - 33), modulo the polynomial, then moves a lane's sum past the next lane.
+  enum { lane_bytes = 1360, past_lane = 0x3f70cc6f };
+  for (; count >= 3 * lane_bytes; count -= 3 * lane_bytes, next += 3 * lane_bytes) {
+    unsigned long long lanes[3] = {wide, 0, 0}, word;
+#pragma clang loop unroll_count(17)
+    for (int place = 0; place < lane_bytes; place += 8) {
+#pragma clang loop unroll(full)
+      for (int lane = 0; lane < 3; lane++) {
+        __builtin_memcpy(&word, next + lane * lane_bytes + place, 8);
+        lanes[lane] = __builtin_ia32_crc32di(lanes[lane], word);
+      }
+    }
+    wide = lanes[0];
+    for (int lane = 1; lane < 3; lane++) {
+      pair moved = __builtin_ia32_pclmulqdq128((pair){(long long)wide, 0}, (pair){past_lane, 0}, 0);
+      wide = lanes[lane] ^ __builtin_ia32_crc32di(0, (unsigned long long)moved[0]);
+    }
+  }
 #pragma clang loop unroll_count(16)
   for (; count >= 8; count -= 8, next += 8) {
     unsigned long long word;

@@ -21,6 +21,10 @@ extension AppendRequest {
   package func mayHaveBecome(_ record: Record) -> Bool {
     guard record.principal == principal, record.cause == cause else { return false }
     if record.requestDigest != 0 { return record.requestDigest == recordedDigest(record.events) }
+    let notes = record.events.compactMap { event -> Command? in
+      if case .noteRecorded(let topic, let content) = event { .recordNote(topic: topic, content: content) } else { nil }
+    }
+    if !notes.isEmpty, notes.count == record.events.count { return notes == commands }
     return commands.allSatisfy { hasWitness($0, in: record.events.flatMap(\.parts)) }
       && record.events.allSatisfy(isAskedFor)
   }
