@@ -13,6 +13,7 @@ import Testing
     let columns = [ColumnDraft(name: "id", type: .int4)]
     try fixture.append(
       .createTable(TableDraft(schemaID: schema, name: "t", ownerID: WellKnown.firstRole, columns: columns)))
+    try fixture.commit()
     var feed = RouteFeed(fixture.leader.image)
     func tables(after command: Command) throws -> [String] {
       try fixture.append(command)
