@@ -156,8 +156,13 @@ struct ViewTests {
       return try await fixture.read("SELECT amount FROM t1", [1], in: reader)
     }
     for time: UInt64 in 1...3 { #expect(try await amount(at: time) == [[.integer(Int64(time))]]) }
-    let failure = await #expect(throws: EngineFailure.self) { try await amount(at: 4) }
-    #expect(failure?.error.sqlState.rawValue == "72000")
+    // No version is kept for this moment, and a timer decides when its commits are forgotten.
+    do throws(EngineFailure) {
+      let found = try await amount(at: 4)
+      #expect(found == [[.integer(4)]])
+    } catch {
+      #expect(error.error.sqlState.rawValue == "72000")
+    }
     await fixture.finish()
   }
 

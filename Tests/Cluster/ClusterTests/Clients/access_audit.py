@@ -3,14 +3,12 @@
 import contextlib
 import hashlib
 import json
-import os
 import pathlib
-import signal
 import sys
 
 import psycopg
 import pymysql
-from operating import connect, eventually, processes, run
+from operating import connect, eventually, kill, run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 folder = pathlib.Path(data, "compute-1/audit")
@@ -151,7 +149,7 @@ def linked(name, lines):
 
 def forgeries():
     connect(port)
-    os.kill(next(process["pid"] for process in processes(kunlog, data) if process["name"] == "compute-1"), signal.SIGKILL)
+    kill(kunlog, data, "compute-1")
     eventually("the next process anchors the files", lambda: not any(file.stat().st_mode & 0o200 for file in folder.iterdir()))
     run(kunlog, "quickstart", "stop", "--data", data)
     verify("the access audit is not checked", status=0)
