@@ -241,8 +241,8 @@ let package = Package(
         tests(
           "MetadataServiceTests",
           [
-            "AccessControl", "KunlogClient", "Metadata", "MetadataAudit", "MetadataClient", "MetadataService",
-            "MetadataWire", "ProtocolMetadata",
+            "AccessControl", "KunlogClient", "Metadata", "MetadataAudit", "MetadataClient", "MetadataLog",
+            "MetadataService", "MetadataWire", "ProtocolMetadata",
             "ReplicationGroup", "ProtocolRaft", "Raft", "Metrics", "EventLoop", "RPC", "SQLTypes", "LogStore",
             "SegmentedLog", "TestAddresses", "TestChance",
           ]),

@@ -7,8 +7,6 @@ import Monitoring
 /// has no file, timer or thread.
 @LoopActor
 package final class AuditTrail {
-  package enum Value { case text(String), number(Int), texts([String]) }
-
   /// Anchors are kept for ever. So the pause between two doubles with each anchor of a file, up to this.
   private static let longestPauseSeconds: UInt64 = 60
 
@@ -38,16 +36,10 @@ package final class AuditTrail {
   }
 
   /// A line that the file refuses goes to the node's log, and the next anchor counts it.
-  package func add(_ members: [(name: String, value: Value)]) {
+  package func add(_ members: [(name: String, value: Logger.Metadata.Value)]) {
     let time = LogTime.text(microseconds: Loop.wallClockMicroseconds())
     var line = JSONLine()
-    for (name, value) in [("time", Value.text(time)), ("node", .text(node))] + members {
-      switch value {
-      case .text(let text): line.add(name, text)
-      case .number(let number): line.add(name, .stringConvertible(number))
-      case .texts(let texts): line.add(name, .array(texts.map { .string($0) }))
-      }
-    }
+    for (name, value) in [("time", .string(time)), ("node", .string(node))] + members { line.add(name, value) }
     do {
       try file(at: time).append(line.bytes.dropLast())
       writtenLines += 1

@@ -71,7 +71,7 @@ final class PastCatalogs {
   private func fetch(_ moment: HistoryMoment) async throws(SQLError) -> Image {
     if let known = fetched.first(where: { $0.moment == moment }) { return known.image }
     do throws(MetadataError) {
-      let image = try await client.image(at: moment, timeoutMilliseconds: 10_000)
+      let image = try await client.auditedImage(at: moment, timeoutMilliseconds: 10_000).image
       fetched = fetched.suffix(Self.fetchedImages - 1) + [(moment, image)]
       return image
     } catch {

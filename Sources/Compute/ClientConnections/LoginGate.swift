@@ -48,8 +48,11 @@ package final class LoginGate {
       hint: "The rules are in the compute node's --access-file.")
   }
 
-  package func failed(_ session: any ClientSession, _ error: SQLError) {
+  package func failed(
+    _ session: any ClientSession, user: String, database: String, _ error: SQLError, auditor: any SessionBackendFactory
+  ) {
     failures += 1
+    auditor.auditFailedLogin(of: session, user: user, database: database, error)
     log.warning("login failed: \(error.message.prefix(300))", metadata: ["client": "\(session.peerAddress)"])
   }
 }

@@ -149,7 +149,8 @@ final class SchemaChangeRun {
   func fail(_ error: SQLError) async {
     guard let id else { return }
     self.id = nil
-    await session.services.fail(id, error.recordedMessage).value
+    // RAISE can put a row's value anywhere in a message, and the client gets the error itself.
+    await session.services.fail(id, "the statement has failed with SQLSTATE \(error.sqlState.rawValue)").value
   }
 }
 

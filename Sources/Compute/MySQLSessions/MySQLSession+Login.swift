@@ -46,8 +46,7 @@ extension MySQLSession {
       try open(user: request.user, database: request.database, request.collation)
       backend?.session.state.audit?.loggedIn()
     } catch {
-      listener.gate.failed(self, error)
-      logins.factory.auditFailedLogin(of: self, user: request.user, database: request.database, error)
+      listener.gate.failed(self, user: request.user, database: request.database, error, auditor: logins.factory)
       throw error
     }
   }

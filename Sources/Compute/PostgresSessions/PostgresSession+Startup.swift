@@ -19,8 +19,8 @@ extension PostgresSession {
     while true {
       for reply in step.replies { output.append(reply) }
       if case .errorResponse(_, let error)? = step.replies.last {
-        listener.gate.failed(self, error)
-        logins.factory.auditFailedLogin(of: self, user: startup.request.user, database: startup.request.database, error)
+        let request = startup.request
+        listener.gate.failed(self, user: request.user, database: request.database, error, auditor: logins.factory)
       }
       switch step.effect {
       case .awaitPacket:

@@ -37,9 +37,7 @@ extension SettingCommands {
 
   /// At the start of a session. A value that is not valid any more must not keep it from starting.
   package func takeStored() {
-    for (name, value) in [WellKnown.catalogSchema, session.databaseID, session.roleID].flatMap({
-      session.image.properties(of: $0).settings
-    }) {
+    for (name, value) in session.image.storedSettings(of: [session.databaseID, session.roleID]) {
       try? session.settings.setDefault(name, to: value)
     }
   }

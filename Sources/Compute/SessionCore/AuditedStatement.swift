@@ -44,7 +44,7 @@ struct AuditedStatement {
   /// For its next line. Only the first has the whole text and the parameters.
   mutating func shown(isQuery: Bool) -> (text: String, parameters: [String]) {
     if let repeated { return (repeated, []) }
-    let shown = isQuery ? text : Self.masked(text)
+    let shown = isQuery ? text : PasswordMask.shown(text)
     repeated = Self.cut(shown, at: Self.repeatedBytes)
     return (Self.cut(shown), shown == text ? parameters.map { Self.cut($0) } : [])
   }
@@ -52,19 +52,6 @@ struct AuditedStatement {
   static func cut(_ text: String, at bytes: Int = maximumBytes) -> String {
     guard case let rest = text.utf8.count - bytes, rest > 0 else { return text }
     return String(decoding: text.utf8.prefix(bytes), as: UTF8.self) + " [and \(rest) more bytes]"
-  }
-
-  /// Also ends at SET PASSWORD behind a comment or within a string, because the audit has the texts as clients have sent them.
-  static func masked(_ statement: String) -> String {
-    let text = PasswordMask.shown(statement)
-    let words = text.utf8.split { !(0x61...0x7a).contains($0 | 0x20) }
-    func spells(_ word: Substring.UTF8View, _ lower: String) -> Bool {
-      word.elementsEqual(lower.utf8) { $0 | 0x20 == $1 }
-    }
-    guard text == statement,
-      let (_, last) = zip(words, words.dropFirst()).first(where: { spells($0, "set") && spells($1, "password") })
-    else { return text }
-    return String(decoding: text.utf8[..<last.endIndex], as: UTF8.self) + " [omitted]"
   }
 }
 

@@ -1,5 +1,6 @@
 import AuditFiles
 import EventLoop
+import Logging
 import Metadata
 import Plans
 import PreparedStatements
@@ -11,7 +12,7 @@ import Settings
 /// Writes a session's lines of the access audit. A statement's line is written before the statement runs.
 @LoopActor
 package struct SessionAudit {
-  fileprivate typealias Members = [(name: String, value: AuditTrail.Value)]
+  fileprivate typealias Members = [(name: String, value: Logger.Metadata.Value)]
 
   let session: SessionState
   let rules: AuditRules
@@ -79,8 +80,8 @@ package struct SessionAudit {
   /// - Parameter text: nil: the statement that has last begun.
   package func refused(_ message: String, in text: String? = nil, isInRoutine: Bool = false) {
     guard exchange(&session.auditState.statement.refusal, with: isInRoutine ? message : nil) != message else { return }
-    let statement = AuditedStatement.masked(text ?? session.auditState.statement.text)
-    add("refusal", [("error", .text(message)), ("statement", .text(AuditedStatement.cut(statement)))])
+    let statement = PasswordMask.shown(text ?? session.auditState.statement.text)
+    add("refusal", [("error", .string(message)), ("statement", .string(AuditedStatement.cut(statement)))])
   }
 
   private func substatement(_ text: String?) -> ExactText? {
@@ -91,21 +92,21 @@ package struct SessionAudit {
   private func record(_ use: AuditedStatement.Use, _ access: [RequiredAccess]) {
     let image = session.image
     guard rules.selects(use, access, in: image), session.auditState.statement.add(use) else { return }
-    var members: Members = [("class", .text(use.kind.rawValue))]
-    if let command = use.command { members.append(("command", .text(command))) }
+    var members: Members = [("class", .string(use.kind.rawValue))]
+    if let command = use.command { members.append(("command", .string(command))) }
     for (name, objects) in [("read", use.read), ("written", use.written), ("called", use.called)]
     where !objects.isEmpty {
-      members.append((name, .texts(objects.map { Self.name(of: $0, in: image) })))
+      members.append((name, .array(objects.map { .string(Self.name(of: $0, in: image)) })))
     }
     // A query cannot set a password, so no words in it may hide it.
     let isQuery = use.command != nil && use.substatement == nil && session.activity.command?.kind != .other
     let (text, parameters) = session.auditState.statement.shown(isQuery: isQuery)
-    members.append(("statement", .text(text)))
+    members.append(("statement", .string(text)))
     if let inner = use.substatement?.text {
       members.append(
-        ("substatement", .text(AuditedStatement.cut(use.command == nil ? AuditedStatement.masked(inner) : inner))))
+        ("substatement", .string(AuditedStatement.cut(use.command == nil ? PasswordMask.shown(inner) : inner))))
     }
-    if !parameters.isEmpty { members.append(("parameters", .texts(parameters))) }
+    if !parameters.isEmpty { members.append(("parameters", .array(parameters.map { .string($0) }))) }
     add("statement", members)
   }
 
@@ -117,7 +118,7 @@ package struct SessionAudit {
 
   private func add(_ event: String, _ members: Members) {
     var head = Members(event, of: session.client, user: session.login.name, database: session.database)
-    if session.user != session.login.name { head.append(("role", .text(session.user))) }
+    if session.user != session.login.name { head.append(("role", .string(session.user))) }
     trail.add(head + members)
   }
 }
@@ -133,15 +134,16 @@ extension ExecutionServices {
     // Anybody can send these.
     let (user, database, message) = (user.prefix(300), database.prefix(300), error.message.prefix(300))
     let head = SessionAudit.Members("failed login", of: client, user: String(user), database: String(database))
-    auditTrail?.add(head + [("error", .text(String(message)))])
+    auditTrail?.add(head + [("error", .string(String(message)))])
   }
 }
 
 extension SessionAudit.Members {
   @LoopActor fileprivate init(_ event: String, of client: (any SessionClient)?, user: String, database: String) {
     self = [
-      ("event", .text(event)), ("client", .text(client?.peerAddress ?? "")),
-      ("pid", .number(Int(client?.processID ?? 0))), ("user", .text(user)), ("database", .text(database)),
+      ("event", .string(event)), ("client", .string(client?.peerAddress ?? "")),
+      ("pid", .stringConvertible(Int(client?.processID ?? 0))), ("user", .string(user)),
+      ("database", .string(database)),
     ]
   }
 }

@@ -44,10 +44,12 @@ extension SessionState {
 }
 
 extension Image {
-  /// The value of the last object that has one, or else that of ALTER SYSTEM.
+  /// The settings of ALTER SYSTEM and then those of the objects. A later value takes precedence.
+  package func storedSettings(of objects: [ObjectID]) -> [(name: String, value: String)] {
+    ([WellKnown.catalogSchema] + objects).flatMap { properties(of: $0).settings }
+  }
+
   func storedSetting(_ name: String, of objects: [ObjectID]) -> String? {
-    ([WellKnown.catalogSchema] + objects).compactMap { id in
-      properties(of: id).settings.first { $0.0 == name }?.1
-    }.last
+    storedSettings(of: objects).last { $0.name == name }?.value
   }
 }

@@ -72,7 +72,7 @@ public final class LogClient: Sendable {
 
   /// The metadata as they were after a record.
   public func image(at index: UInt64) async throws(LogError) -> ClusterImage {
-    do throws(MetadataError) { return ClusterImage(try await client.image(at: .index(index))) } catch {
+    do throws(MetadataError) { return ClusterImage(try await client.auditedImage(at: .index(index)).image) } catch {
       throw LogError(error)
     }
   }

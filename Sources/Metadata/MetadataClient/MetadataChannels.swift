@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import MetadataWire
 import RPC
 
 /// The meta nodes known to a client, a channel to each one used, and which to ask next.
@@ -10,6 +11,7 @@ final class MetadataChannels {
   /// A storage node's loop must not wait for the disk, because it sends heartbeats. Commands write the file before they exit.
   private let fileWriter: WorkerThread?
   private let tls: TLSConfiguration?
+  private var options = RPCOptions()
   private var channels: [MetadataEndpoint: RPCChannel] = [:]
   // Those in the image, then those configured.
   private var known: [MetadataEndpoint]
@@ -29,13 +31,13 @@ final class MetadataChannels {
     current = remembered.isEmpty ? known.count : remembered.count
     tls = configuration.tls
     position = Int.random(in: 0..<current)
+    // A lost machine refuses no connection. Commands must get to the next node before they give up.
+    options.connectTimeoutMilliseconds = 1500
+    if !configuration.readsOlderVerifiers { options.metadata[Disclosure.waiverName] = "1" }
   }
 
   func channel(_ endpoint: MetadataEndpoint) -> RPCChannel {
     if let channel = channels[endpoint] { return channel }
-    var options = RPCOptions()
-    // A lost machine refuses no connection. Commands must get to the next node before they give up.
-    options.connectTimeoutMilliseconds = 1500
     let channel = RPCChannel(host: endpoint.host, port: endpoint.port, tls: tls, options: options)
     channels[endpoint] = channel
     return channel

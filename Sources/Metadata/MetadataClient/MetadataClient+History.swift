@@ -24,29 +24,32 @@ package enum HistoryMoment: Sendable, Hashable {
 
 /// Past states of the metadata.
 extension MetadataClient {
-  /// The image at a moment, from the first meta node that has it.
-  /// - Parameter allowsPruned: accepts the result of `Image.applyPermanent`.
+  /// The image at a moment, from the first meta node that has it. It needs no permanent records, and so is for recovery, not for audits.
   /// - Throws: `compacted` if no meta node's history goes back that far, `refused` if the moment is in the future.
-  package func image(
-    at moment: HistoryMoment, withSecrets: Bool = false, allowsPruned: Bool = false, timeoutMilliseconds: Int = 60_000
-  ) async throws(MetadataError) -> Image {
+  package func image(at moment: HistoryMoment, withSecrets: Bool = false, timeoutMilliseconds: Int = 60_000)
+    async throws(MetadataError) -> Image
+  {
     var request = moment.wire
-    request.allowPruned = allowsPruned
     request.withSecrets = withSecrets || configuration.readsSecrets
-    request.clusterID = .init(configuration.clusterID?.rawValue ?? [])
-    return try await askEach { (endpoint) async throws(MetadataError) in
-      try await image(request, at: endpoint, timeoutMilliseconds)
-    }
+    return try await image(request, timeoutMilliseconds).image
+  }
+
+  /// The same after the meta node has compared it with the permanent records. An older version may have kept too few for that.
+  /// - Parameter allowsPruned: accepts the result of `Image.applyPermanent`.
+  package func auditedImage(at moment: HistoryMoment, allowsPruned: Bool = false, timeoutMilliseconds: Int = 600_000)
+    async throws(MetadataError) -> (image: Image, isVerified: Bool)
+  {
+    var request = moment.wire
+    (request.verify, request.allowPruned) = (true, allowsPruned)
+    return try await image(request, timeoutMilliseconds)
   }
 
   /// A table with all open decisions, also those that summaries have left out.
   package func allTransactions() async throws(MetadataError) -> TransactionTable {
     guard image.featureLevel >= FeatureLevel.scaling else { return image.transactions }
     var request = Kunlog_Metadata_V1_ImageAtRequest()
-    (request.clusterID, request.onlyTransactions) = (.init(configuration.clusterID?.rawValue ?? []), true)
-    return try await askEach(forMilliseconds: 0) { (endpoint) async throws(MetadataError) in
-      try await image(request, at: endpoint, RoundTrip.extend(1000))
-    }.transactions
+    request.onlyTransactions = true
+    return try await image(request, RoundTrip.extend(1000), patienceMilliseconds: 0).image.transactions
   }
 
   /// The head of the log with this many records; nil: with all committed ones.
@@ -137,8 +140,18 @@ extension MetadataClient {
   }
 
   private func image(
+    _ request: Kunlog_Metadata_V1_ImageAtRequest, _ timeoutMilliseconds: Int, patienceMilliseconds: Int = 5_000
+  ) async throws(MetadataError) -> (image: Image, isVerified: Bool) {
+    var request = request
+    request.clusterID = .init(configuration.clusterID?.rawValue ?? [])
+    return try await askEach(forMilliseconds: patienceMilliseconds) { (endpoint) async throws(MetadataError) in
+      try await image(request, at: endpoint, timeoutMilliseconds)
+    }
+  }
+
+  private func image(
     _ request: Kunlog_Metadata_V1_ImageAtRequest, at endpoint: MetadataEndpoint, _ timeoutMilliseconds: Int
-  ) async throws(MetadataError) -> Image {
+  ) async throws(MetadataError) -> (image: Image, isVerified: Bool) {
     let reader = channels.channel(endpoint).serverStream(AuditMethods.imageAt, request)
     var isLate = false
     let limit = LoopTimer(afterMilliseconds: timeoutMilliseconds) {
@@ -149,13 +162,16 @@ extension MetadataClient {
       limit.cancel()
       reader.cancel()
     }
-    var decoder = ImageDecoder()
+    var (decoder, isVerified) = (ImageDecoder(), false)
     do {
-      while let response = try await reader.next() { try decoder.add([UInt8](response.part)) }
+      while let response = try await reader.next() {
+        try decoder.add([UInt8](response.part))
+        isVerified = response.isVerified
+      }
     } catch let error as RPCError {
       throw isLate ? .unavailable("\(endpoint) did not answer in time") : MetadataError(error)
     } catch { throw .malformed("\(error)") }
     guard let image = decoder.finished else { throw .malformed("an incomplete image") }
-    return image
+    return (image, isVerified)
   }
 }

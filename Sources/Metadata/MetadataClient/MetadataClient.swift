@@ -43,6 +43,8 @@ package final class MetadataClient {
     package var summaryReader: OutcomeSummary.Reader?
     /// Whether it asks for the secrets of seals: to check passwords, or to keep a copy of the metadata.
     package var readsSecrets = false
+    /// Whether it gets the verifiers in records of older versions, without which their hashes cannot be checked.
+    package var readsOlderVerifiers = true
     package init(
       endpoints: [MetadataEndpoint], tls: TLSConfiguration? = nil, principal: String, clusterID: ClusterID? = nil
     ) {

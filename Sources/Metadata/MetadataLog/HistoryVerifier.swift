@@ -96,12 +96,28 @@ package enum ImageDifference {
     (one.tree, one.permanent, one.requests, one.transactions) = (
       other.tree, other.permanent, other.requests, other.transactions
     )
-    (one.migrations, one.streams, one.nextObjectID, one.nextTabletID) = (
-      other.migrations, other.streams, other.nextObjectID, other.nextTabletID
+    (one.index, one.hash, one.nextObjectID, one.nextTabletID) = (
+      other.index, other.hash, other.nextObjectID, other.nextTabletID
     )
-    for (id, sequence) in one.sequences where other.sequences[id]?.name == sequence.name {
-      (one.sequences[id], one.versions[id]) = (other.sequences[id], other.versions[id])
+    for (id, sequence) in other.sequences {
+      one.sequences[id]?.lastReserved = sequence.lastReserved
+      one.versions[id] = other.versions[id]
     }
+    for slot in other.streams.slots.values {
+      guard let position = slot.position else { continue }
+      one.apply(.stream(.slotAdvanced(slot.name, position, confirmedLSN: slot.confirmedLSN)), at: one.index)
+    }
+    for (name, state) in other.streams.imports {
+      one.apply(.stream(.importProgressed(name, state.progress)), at: one.index)
+    }
+    func withoutProgress(_ table: MigrationTable) -> [Migration] {
+      (Array(table.open.values) + table.ended.values).sorted { $0.plan.id < $1.plan.id }.map {
+        var migration = $0
+        (migration.progress, migration.wayBack, migration.changedIndex) = (nil, nil, 0)
+        return migration
+      }
+    }
+    if withoutProgress(one.migrations) == withoutProgress(other.migrations) { one.migrations = other.migrations }
     return text(one, other)
   }
 

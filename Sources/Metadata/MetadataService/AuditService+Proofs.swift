@@ -23,7 +23,7 @@ extension AuditService {
     server.handle(AuditMethods.proveRecord) { [self] request, context in
       try service.check(request.clusterID)
       let image = try await treedImage()
-      let proof = try await reporting {
+      var proof = try await reporting {
         try await request.isPermanent ? permanentProof(request) : self.proof(request, in: image)
       }
       if context.disclosure() == .withoutPasswords, try proof.record.opened().holdsPassword {
@@ -31,6 +31,7 @@ extension AuditService {
           .permissionDenied,
           "record \(request.index) holds a password, and its proof contains its bytes: use an admin's certificate")
       }
+      proof.record = try proof.record.disclosed(context.disclosure())
       return proof
     }
     server.handle(AuditMethods.proveConsistency) { [self] request, _ in

@@ -16,6 +16,7 @@ final class AuditService {
   let past: PastImages
   let history: HistoryKeeper
   let permanent: PermanentHistory
+  private let replayed: ReplayedImages
   /// The node's own directory, and that of its archive if it is elsewhere.
   let dataDirectory: String
   let archiveDirectory: String?
@@ -28,6 +29,7 @@ final class AuditService {
     past = PastImages(service.replica)
     history = HistoryKeeper(service.replica)
     permanent = PermanentHistory(service.replica, history)
+    replayed = ReplayedImages(permanent)
   }
 
   func close() {
@@ -44,15 +46,15 @@ final class AuditService {
     registerProofs(at: server)
     server.handleStream(AuditMethods.imageAt) { [self] request, writer, context in
       try service.check(request.clusterID)
-      var image = Image()
+      var (image, isVerified) = (Image(), false)
       if request.onlyTransactions {
         image.transactions.open = service.machine.image.transactions.open
       } else {
-        image = try await self.image(at: try moment(request), allowsPruned: request.allowPruned)
+        (image, isVerified) = try await reporting { try await self.image(request) }
       }
       var encoder = ImageEncoder(image.disclosed(context.disclosure(withSecrets: request.withSecrets)))
       while let part = try encoder.next() {
-        try await writer.send(.with { $0.part = .init(part) })
+        try await writer.send(.with { ($0.part, $0.isVerified) = (.init(part), isVerified) })
         // Let the loop do other work during a large image.
         try await loopSleep(milliseconds: 0)
       }
@@ -120,13 +122,16 @@ final class AuditService {
 
   // MARK: - Past states
 
-  private func image(at moment: PastImages.Moment, allowsPruned: Bool) async throws -> Image {
-    do throws(RPCError) { return try await past.image(at: moment) } catch {
-      guard error.code == .outOfRange, allowsPruned,
-        let image = try await reporting({ try await permanent.image(at: moment) })
+  private func image(_ request: Kunlog_Metadata_V1_ImageAtRequest) async throws -> (Image, isVerified: Bool) {
+    let moment = try moment(request)
+    let image: Image
+    do throws(RPCError) { image = try await past.image(at: moment) } catch {
+      guard error.code == .outOfRange, request.allowPruned,
+        let image = try await replayed.image(at: moment, present: replica.machine.image)
       else { throw error }
-      return image
+      return (image, true)
     }
+    return (image, request.verify ? try await replayed.verifies(image, present: replica.machine.image) : false)
   }
 
   private func moment(_ request: Kunlog_Metadata_V1_ImageAtRequest) throws(RPCError) -> PastImages.Moment {

@@ -205,7 +205,9 @@ final class HistoryKeeper {
           let sealed = Kunlog_Metadata_V1_SealedRecord(
             index: entry.index, term: entry.term, hash: record.hash, body: entry.payload)
           if isChronicle || !record.isRoutine { permanent.records.append(sealed) }
-          found.append(result.wire(result.holdsPassword ? try sealed.disclosed(disclosure) : sealed))
+          found.append(
+            result.wire(
+              result.holdsPassword || !record.events.secrets.isEmpty ? try sealed.disclosed(disclosure) : sealed))
         }
         return (found, permanent)
       }

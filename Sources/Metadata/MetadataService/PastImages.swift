@@ -205,14 +205,20 @@ final class PastImages {
       let isBefore = image.index == 0 || latest > 0 && latest <= time
       var start = TimeLookup(time, after: image.index)
       if isBefore { start.add(latest, at: image.index) }
-      var lookup = try await read(after: image.index, through: last, into: start) { lookup, entries in
+      let first = (lookup: start, index: image.index, hash: image.hash)
+      var lookup = try await read(after: image.index, through: last, into: first) { state, entries in
         for entry in entries where entry.index <= last {
           let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
-          lookup.add(record.timeMicroseconds, at: entry.index)
-          lookup.clocks.add(record)
+          // A record whose time was changed would select another state.
+          guard record.previousHash == state.hash else {
+            throw ApplyError.brokenChain(index: record.index, previous: record.previousIndex, known: state.index)
+          }
+          (state.index, state.hash) = (record.index, record.hash)
+          state.lookup.add(record.timeMicroseconds, at: entry.index)
+          state.lookup.clocks.add(record)
         }
-        return !lookup.isFarBeyond(now: now) || lookup.clocks.awaitsCorrection
-      }
+        return !state.lookup.isFarBeyond(now: now) || state.lookup.clocks.awaitsCorrection
+      }.lookup
       lookup.add(checkpoint: now...now)
       let position = lookup.position
       if let jump = position.jump {

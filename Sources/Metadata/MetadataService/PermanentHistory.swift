@@ -135,40 +135,14 @@ final class PermanentHistory {
       .unavailable, "permanent records have disappeared from this meta node, which fetches them from the others")
   }
 
-  /// The image at a moment whose routine records are pruned; nil unless the tree has all records since the cluster's first.
-  func image(at moment: PastImages.Moment) async throws -> Image? {
-    let present = replica.machine.image
-    guard present.permanent.firstIndex > 0, present.permanent.olderCount == 0 else { return nil }
-    var (image, last, time) = (Image(), present.index, Int64.max)
-    switch moment {
-    case .index(let index): last = index
-    case .time(let microseconds): time = microseconds
-    }
-    var (isOver, isWhole) = (false, true)
-    try await read(after: 0, through: last) { part in
-      guard !isOver else { return }
-      (image, isOver, isWhole) = try await worker.run { [image, time, isWhole] in
-        var image = image
-        for sealed in part.records {
-          let record = try sealed.opened()
-          guard image.index > 0 || record.previousIndex == 0 else { return (image, true, false) }
-          guard record.timeMicroseconds <= time else { return (image, true, isWhole) }
-          image.applyPermanent(record)
-        }
-        return (image, false, isWhole)
-      }
-    }
-    return isWhole ? image : nil
-  }
-
   /// Runs work that grows with the number of leaves beside the loop.
-  func compute<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async throws -> Value {
+  func compute<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
     try await worker.run(body)
   }
 
   private func forged(_ index: UInt64) -> RPCError { damaged("record \(index) is not the one that was committed") }
 
-  private func damaged(_ reason: String) -> RPCError {
+  func damaged(_ reason: String) -> RPCError {
     RPCError(
       .dataLoss, "the history of meta node \(replica.configuration.nodeID) is damaged: \(reason). Run kunlog log verify"
     )

@@ -52,6 +52,7 @@ extension RPCContext {
   /// What the caller may see.
   @LoopActor func disclosure(withSecrets: Bool = false) -> Disclosure {
     let isTrusted = AppendDesk.Asker(self)?.caller.identity.roles.isDisjoint(with: [.nodes, .admin]) != true
+    if metadata[Disclosure.waiverName] != nil, !(isTrusted && withSecrets) { return .withoutVerifiers }
     return !isTrusted ? .withoutPasswords : withSecrets ? .secrets : .hashed
   }
 }

@@ -193,7 +193,9 @@ final class Subscription {
 
   private func send(_ image: Image) async throws {
     service.statistics.sentImages &+= 1
-    var encoder = ImageEncoder(image.disclosed(group.sealed.disclosure))
+    // Who follows no roles has no use for the seals of their verifiers either.
+    let shown = group.filter.passesRoles ? image : image.mappingSecrets { _, _ in "" }
+    var encoder = ImageEncoder(shown.disclosed(group.sealed.disclosure))
     while !isOver, let part = try encoder.next() {
       try await awaitRoom()
       try send(.init(.with { $0.image = .init(part) }))

@@ -9,8 +9,11 @@ package enum Disclosure: Sendable, Hashable, CaseIterable {
   case hashed
   /// For operators and readers.
   case withoutPasswords
-  /// For subscribers that do not follow roles.
+  /// For the console, and for subscribers that do not follow roles.
   case withoutVerifiers
+
+  /// A call with this metadata gets `withoutVerifiers`, unless it asks for secrets.
+  package static let waiverName = "kunlog-without-verifiers"
 }
 
 extension Image {
@@ -19,7 +22,8 @@ extension Image {
     case .secrets: self
     case .hashed: mappingSecrets { text, _ in SealedText.seal(of: text) }
     case .withoutPasswords: disclosed(.hashed).masked
-    case .withoutVerifiers: mappingSecrets { _, _ in "" }.masked
+    case .withoutVerifiers:
+      mappingSecrets { text, _ in SealedText.isSealed(text) ? SealedText.seal(of: text) : "" }.masked
     }
   }
 }

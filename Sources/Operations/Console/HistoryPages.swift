@@ -15,6 +15,7 @@ struct HeadPage: Encodable {
     /// Of the last change up to it.
     var timeMilliseconds: Int64?
     var summary: String?
+    var isVerified: Bool
   }
 
   var user: String
@@ -45,7 +46,7 @@ struct HeadPage: Encodable {
       record: record, step: count, timeMilliseconds: last.map { $0.timeMicroseconds / 1000 },
       summary: last.map {
         "\($0.events.compactMap(\.statement).first?.text.prefix(120) ?? $0.events[0].kind[...]), by \($0.principal)"
-      })
+      }, isVerified: timeline.isVerified)
   }
 }
 

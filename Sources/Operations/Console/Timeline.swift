@@ -29,6 +29,8 @@ final class Timeline {
   /// It has all steps up to this record.
   private(set) var reachedIndex: UInt64 = 0
   private(set) var isReady = false
+  /// false once it has used an image that the meta nodes could not verify.
+  private(set) var isVerified = true
   private var isLoading = false
   /// What has come while it loads; nil if that has a gap.
   private var arrived: [Record]?
@@ -62,7 +64,7 @@ final class Timeline {
     query.to = 0
     let head = try await client.search(query).head
     if !head.isComplete {
-      newest = try await client.image(at: .index(head.firstImageIndex))
+      (newest, isVerified) = try await client.auditedImage(at: .index(head.firstImageIndex))
       reachedIndex = newest.index
     }
     (query.skipsRoutine, query.selection.kinds) = (true, Set(Self.families.map(\.rawValue)))
@@ -127,9 +129,9 @@ final class Timeline {
   private func fetch(_ index: UInt64) async throws -> Image {
     if let fetched, fetched.index == index { return fetched }
     do throws(MetadataError) {
-      var image = try await client.image(at: .index(index)).masked
+      var (image, isProved) = try await client.auditedImage(at: .index(index), allowsPruned: true)
       image.index = index
-      fetched = image
+      (fetched, isVerified) = (image, isVerified && isProved)
       return image
     } catch {
       if case .compacted(let reason) = error {

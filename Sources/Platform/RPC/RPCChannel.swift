@@ -61,6 +61,7 @@ package final class RPCChannel {
     headers.add("user-agent", "kunlog")
     // Not in HPACK's table, where it could be guessed bit by bit.
     if let token = tls?.token { headers.add("authorization", "Bearer \(token)", isIndexed: false) }
+    for (name, value) in options.metadata.sorted(by: <) { headers.add(name, value) }
     requestHeaders = headers
   }
 

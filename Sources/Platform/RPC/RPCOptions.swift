@@ -27,6 +27,8 @@ package struct RPCOptions: Sendable, Hashable {
   package var maximumBackoffMilliseconds = 500
   /// For a channel: see `Connection.connect`.
   package var addressee: UInt8?
+  /// For a channel: the metadata that it sends with every call.
+  package var metadata: [String: String] = [:]
 
   /// The defaults.
   package init() {}

@@ -99,20 +99,24 @@ struct ClusterOptions: ParsableArguments {
 
   /// A client that does not follow the log.
   @LoopActor
-  func client(principal: String, readsSecrets: Bool = false) throws -> MetadataClient {
+  func client(principal: String, readsSecrets: Bool = false, readsOlderVerifiers: Bool = true) throws -> MetadataClient
+  {
     var configuration = MetadataClient.Configuration(
       endpoints: try metaEndpoints(), tls: try tls(), principal: principal)
     (configuration.endpointsFile, configuration.readsSecrets) = (endpointsFile, readsSecrets)
+    configuration.readsOlderVerifiers = readsOlderVerifiers
     return MetadataClient(configuration)
   }
 
   /// A client that has received its image.
   /// - Throws: if no meta node answers in time.
   @LoopActor
-  func connect(principal: String, readsSecrets: Bool = false, timeoutMilliseconds: Int = 5000) async throws
+  func connect(
+    principal: String, readsSecrets: Bool = false, readsOlderVerifiers: Bool = true, timeoutMilliseconds: Int = 5000
+  ) async throws
     -> MetadataClient
   {
-    let client = try client(principal: principal, readsSecrets: readsSecrets)
+    let client = try client(principal: principal, readsSecrets: readsSecrets, readsOlderVerifiers: readsOlderVerifiers)
     client.start()
     let limit = LoopTimer(afterMilliseconds: timeoutMilliseconds) { client.stop() }
     await client.ready()

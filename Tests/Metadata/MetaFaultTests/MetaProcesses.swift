@@ -244,10 +244,11 @@ final class MetaProcesses {
   }
 
   /// A client that was told of the first three nodes, or of all.
-  func client(ofAll isOfAll: Bool = false) -> MetadataClient {
-    let client = MetadataClient(
-      MetadataClient.Configuration(
-        endpoints: endpoints(isOfAll ? nil : [1, 2, 3]), tls: tls, principal: "tester", clusterID: Self.clusterID))
+  func client(ofAll isOfAll: Bool = false, readsOlderVerifiers: Bool = true) -> MetadataClient {
+    var configuration = MetadataClient.Configuration(
+      endpoints: endpoints(isOfAll ? nil : [1, 2, 3]), tls: tls, principal: "tester", clusterID: Self.clusterID)
+    configuration.readsOlderVerifiers = readsOlderVerifiers
+    let client = MetadataClient(configuration)
     clients.append(client)
     client.start()
     return client

@@ -35,6 +35,30 @@ extension MetaFaults {
       await group.stop()
     }
 
+    @Test("A client such as the console's gets no verifier of level 29 in images, records or proofs")
+    func olderVerifiers() async throws {
+      let prefix = ["/usr/bin/env", "KUNLOG_FEATURE_LEVEL=29"]
+      let group = try await MetaProcesses.start(prefixes: Array(repeating: prefix, count: 3))
+      do {
+        let verifier = "MYSQL-NATIVE$" + String(repeating: "AB", count: 20)
+        let (admin, early) = (group.client(), group.client(readsOlderVerifiers: false))
+        await early.ready()
+        let index = try await admin.append([.createRole(RoleDraft(name: "ada", verifier: verifier))]).index
+        _ = try await admin.append([.recordNote(topic: "test", content: [1])])
+        for (client, expected) in [(admin, verifier), (early, ""), (group.client(readsOlderVerifiers: false), "")] {
+          try await client.wait(for: index)
+          #expect(client.image.role(named: "ada")?.verifier == expected)
+          #expect(try await client.auditedImage(at: .index(index)).image.role(named: "ada")?.verifier == expected)
+          #expect(try await client.proof(of: index).record.events.secrets == [expected])
+          #expect(try await client.chronicle(after: index - 1, through: index).flatMap(\.events.secrets) == [expected])
+        }
+      } catch {
+        await group.stop()
+        throw error
+      }
+      await group.stop()
+    }
+
     private func upgrade(_ group: MetaProcesses) async throws {
       let load = RecordedLoad(group)
       await load.start()

@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
+import MetadataLog
 import MetadataService
 import MetadataWire
 import ProtocolMetadata
@@ -60,7 +61,8 @@ import Testing
         #expect(try await client.proof(of: tables[0], isPermanent: true).head.root == client.image.permanent.tree.root)
         #expect(try await client.consistency(from: 3, isPermanent: true).first.root == head.head.permanentRoot)
         #expect(
-          try await client.image(at: .index(tables[0] + 5), allowsPruned: true).tables.values.map(\.name) == ["a"])
+          try await client.auditedImage(at: .index(tables[0] + 5), allowsPruned: true).image.tables.values.map(\.name)
+            == ["a"])
         #expect(try await client.verify(cluster.endpoints[0], through: client.image.index).findings == [])
         await cluster.stop(0)
         try await cluster.start(0)
@@ -78,7 +80,8 @@ import Testing
       let (path, expected) = (try #require(try chronicleFiles(cluster).first), try await client.chronicle())
       let original = try FileSystem.read(path)
       var (chance, refused) = (Chance(seed: 92), 0)
-      for _ in 0..<100 {
+      let changes = Share.number == nil ? 1000 : 100
+      for _ in 0..<changes {
         var bytes = original
         bytes[chance.pick(bytes.indices)] ^= chance.pick(1...255)
         try FileSystem.write(path, bytes)
@@ -88,7 +91,49 @@ import Testing
         #expect(shown == expected || (shown == nil && !findings.isEmpty))
         if shown == nil { refused += 1 }
       }
-      #expect(refused > 90)
+      #expect(refused > changes * 9 / 10)
+    }
+  }
+
+  @Test("A past state is refused if its archived image was changed, although the file's checksum is right")
+  func forgedImage() async throws {
+    try await withMetaCluster(1, keptEntries: 10, adjust: { ($0.segmentBytes, $0.imageDistance) = (4096, 100) }) {
+      cluster in
+      let client = try await cluster.bootstrapped()
+      try await HistoryTests.fill(cluster, client, records: 600)
+      for index in [590, 3, 300, 520, 258] as [UInt64] {
+        let found = try await client.auditedImage(at: .index(index))
+        #expect(found.isVerified && found.image.index == index)
+      }
+      await cluster.stop(0)
+      let folder = cluster.directory + "/meta1/metadata/log/archive"
+      let path = folder + "/" + (try #require(try FileSystem.list(folder).sorted().first { $0.hasSuffix(".image") }))
+      var image = try ImageSnapshot.image(from: FileSystem.read(path))
+      image.roles[WellKnown.firstRole]?.canLogin = false
+      try FileSystem.write(path, ImageSnapshot.bytes(of: image))
+      try await cluster.start(0)
+      try await client.catchUp(timeoutMilliseconds: 60_000)
+      #expect(try await client.image(at: .index(image.index + 1)).roles[WellKnown.firstRole]?.canLogin == false)
+      let failure = await #expect(throws: MetadataError.self) {
+        try await client.auditedImage(at: .index(image.index + 1))
+      }
+      #expect(failure?.description.contains("they differ in: roles") == true)
+      #expect(try await client.auditedImage(at: .index(image.index - 1)).isVerified)
+    }
+  }
+
+  @Test("A past state is marked if the first records are gone")
+  func unverifiedImage() async throws {
+    try await withMetaCluster(1, keptEntries: 10, adjust: Self.small) { cluster in
+      let client = try await cluster.bootstrapped()
+      try await bury("a", cluster, client)
+      await cluster.stop(0)
+      for path in try chronicleFiles(cluster) { try FileSystem.remove(path) }
+      try await cluster.start(0)
+      let restart = try await client.append([.setSetting(name: PermanentTree.restartSetting, value: "lost")]).index
+      _ = try await client.append([table("b")])
+      let found = try await client.auditedImage(at: .index(restart))
+      #expect(!found.isVerified && found.image.tables.values.map(\.name) == ["a"])
     }
   }
 

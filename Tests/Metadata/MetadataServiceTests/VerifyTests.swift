@@ -6,6 +6,7 @@ import MetadataClient
 import MetadataService
 import Raft
 import SegmentedLog
+import TestChance
 import Testing
 
 @Suite(.serialized) struct VerifyTests {
@@ -50,67 +51,44 @@ import Testing
     }
   }
 
-  /// A kind of file that is kept, and what of it is checked.
-  private struct Kept: Sendable {
-    var folder: String
-    var suffix: String
-    var flips: Int
-    /// Bytes before it can be made again, and nobody reads them but to begin.
-    var firstByte = 0
-  }
-
-  /// Every kind, however small its files are beside the others'.
+  /// Every kind of file that is kept, however small its files are beside the others'.
   private static let kept = [
-    Kept(folder: "/metadata/log", suffix: "", flips: 300),
-    Kept(folder: "/metadata/log/archive", suffix: ".log", flips: 300),
-    Kept(folder: "/metadata/log/archive", suffix: ".image", flips: 100),
-    Kept(folder: "/metadata/snapshots", suffix: "", flips: 200),
-    Kept(folder: "/metadata", suffix: "record-tree", flips: 100, firstByte: 4096),
+    ("/metadata/log", ""), ("/metadata/log/archive", ".log"), ("/metadata/log/archive", ".image"),
+    ("/metadata/snapshots", ""), ("/metadata", "record-tree"),
   ]
 
-  @Test func everyOneOfAThousandFlippedBitsIsFound() async throws {
+  @Test func `A changed byte in any kind of file is found, or alters no result`() async throws {
     try await withStoppedNode(records: 50) { directory, head in
       let (result, findings) = try audit(directory)
       #expect(findings == [])
       #expect(result.head == head)
       #expect(result.records == 51)
       #expect(result.comparedSnapshots >= 2)
-      var random = SystemRandomNumberGenerator()
-      var flipped = 0
-      for kept in Self.kept {
+      var chance = Chance(seed: 92)
+      for (folder, suffix) in Self.kept {
         var files: [(path: String, bytes: [UInt8])] = []
-        for name in try FileSystem.list(directory + kept.folder).sorted() where name.hasSuffix(kept.suffix) {
-          let path = directory + kept.folder + "/" + name
+        for name in try FileSystem.list(directory + folder).sorted() where name.hasSuffix(suffix) {
+          let path = directory + folder + "/" + name
           guard !FileSystem.isDirectory(path), name != "lock", name != "reserve" else { continue }
           // What was being written at the stop is nothing that is kept.
           guard !name.hasSuffix(".temporary") else { continue }
           files.append((path, try FileSystem.read(path)))
         }
-        let total = files.reduce(0) { $0 + $1.bytes.count - kept.firstByte }
-        try #require(total > 0, "no \(kept.suffix) in \(kept.folder)")
-        for _ in 0..<kept.flips {
-          var place = Int.random(in: 0..<total, using: &random)
-          let number = files.firstIndex { file in
-            let checked = file.bytes.count - kept.firstByte
-            if place < checked { return true }
-            place -= checked
-            return false
-          }
-          let file = files[try #require(number)]
-          place += kept.firstByte
+        let places = files.flatMap { file in file.bytes.indices.map { (file, $0) } }
+        try #require(!places.isEmpty, "no \(suffix) in \(folder)")
+        for _ in 0..<(Share.number == nil ? 1000 : 150) {
+          let (file, place) = places[chance.pick(places.indices)]
           var damaged = file.bytes
-          damaged[place] ^= 1 << UInt8.random(in: 0..<8, using: &random)
+          damaged[place] ^= chance.pick(1...255)
           try FileSystem.write(file.path, damaged)
-          var isFound = true
-          do { isFound = !(try audit(directory).findings.isEmpty) } catch {
-            // It says that it is no log at all.
-          }
+          // An audit throws if it finds no log at all.
+          let passed = (try? audit(directory)).flatMap { $0.findings.isEmpty ? $0.result : nil }
           try FileSystem.write(file.path, file.bytes)
-          #expect(isFound, "byte \(place) of \(file.path), \(file.bytes[place]) became \(damaged[place])")
-          flipped += 1
+          // A node makes the tree's header again if it does not match.
+          let isHarmless = suffix == "record-tree" && place < 4096 && passed == result
+          #expect(passed == nil || isHarmless, "byte \(place) of \(file.path) became \(damaged[place])")
         }
       }
-      #expect(flipped == 1000)
       #expect(try audit(directory).findings == [])
     }
   }

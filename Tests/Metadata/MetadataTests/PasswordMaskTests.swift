@@ -44,6 +44,11 @@ struct PasswordMaskTests {
     #expect(PasswordMask.shown(text) == "DO [omitted]")
   }
 
+  @Test("Others do not see what follows SET PASSWORD behind a comment")
+  func behindComment() {
+    #expect(PasswordMask.shown("/* app */ set password = 'secret'") == "/* app */ set password [omitted]")
+  }
+
   @Test("A masked record keeps its hash and its place in the chain, and lacks the password")
   func sealed() throws {
     let body = try RecordBody(

@@ -141,7 +141,8 @@ struct ViewTests {
     for time: UInt64 in 1...5 {
       fixture.engine.keepVersions(for: [at(1), at(2)].filter { $0 < at(time) }, forMilliseconds: 600_000)
       let writer = try fixture.begin()
-      let length = time < 4 ? 10 : 1_000_000
+      // The last commit is so large that it is forgotten at once.
+      let length = [4: 1_000_000, 5: 2_200_000][time] ?? 10
       try await fixture.write(
         "INSERT OR REPLACE INTO t1 VALUES (1, hex(randomblob(\(length))), \(time))", 1, in: writer)
       try await fixture.commit(writer, at: at(time))
@@ -156,13 +157,8 @@ struct ViewTests {
       return try await fixture.read("SELECT amount FROM t1", [1], in: reader)
     }
     for time: UInt64 in 1...3 { #expect(try await amount(at: time) == [[.integer(Int64(time))]]) }
-    // No version is kept for this moment, and a timer decides when its commits are forgotten.
-    do throws(EngineFailure) {
-      let found = try await amount(at: 4)
-      #expect(found == [[.integer(4)]])
-    } catch {
-      #expect(error.error.sqlState.rawValue == "72000")
-    }
+    let failure = await #expect(throws: EngineFailure.self) { try await amount(at: 4) }
+    #expect(failure?.error.sqlState.rawValue == "72000")
     await fixture.finish()
   }
 

@@ -16,6 +16,8 @@ from kunlog_tools import ROOT
 from kunlog_tools.bench.common import Failure, end_with_parent, free_ports, progress, run, wait_until
 
 EXAMPLES = ROOT / "examples"
+# The files of the two kinds of proof, and the option that names their head.
+PROOFS = {"record.json": "--head", "growth.json": "--from"}
 # Appends the commands on standard input, each as a record, and prints the events of the last one.
 APPEND = """
 import argparse, json, sys, metadata_log
@@ -111,9 +113,9 @@ def check_export(node: Node, name: str, given: argparse.Namespace) -> None:
 
 def check_online(node: Node) -> None:
     record = str(json.loads(node.ask("log", "blame", "role", "role_0", "--json"))["lives"][0]["created_at"])
-    for words, option in ([record, "--head", "head.json"], "--head"), (["--from", "head.json"], "--from"):
-        (node.folder / "proof.json").write_text(node.ask("log", "prove", *words))
-        run([sys.executable, EXAMPLES / "verify-proof.py", "proof.json", option, "head.json"], cwd=node.folder)
+    for name, option in PROOFS.items():
+        (node.folder / name).write_text(node.ask("log", "prove", *([record] if option == "--head" else []), option, "head.json"))
+        run([sys.executable, EXAMPLES / "verify-proof.py", name, option, "head.json"], cwd=node.folder)
     node.ask("log", "verify", "--head", "head.json")
     require("role_0" in node.ask("log", "at", "--index", record, "--list", "role"), "a past state lacks its role")
     require("equals the live state" in node.ask("log", "replay", "--into", "replayed"), "the replay differs")
@@ -125,13 +127,30 @@ def forgeries(export: bytes, head: bytes, given: argparse.Namespace) -> Iterator
         yield b"".join(changed), head
     yield b"".join([*lines[:2], lines[3], lines[2], *lines[4:]]), head
 
-    def changed_byte(content: bytes, first: int = 0) -> bytes:
-        place = chance.randrange(first, len(content))
-        return content[:place] + bytes([content[place] ^ 1 << chance.randrange(7)]) + content[place + 1:]
-
     for number in range(given.changes):
-        yield changed_byte(export, len(export) - len(lines[-1]) if number % 2 else 0), head
-        yield export, changed_byte(head)
+        yield changed_byte(export, chance, len(export) - len(lines[-1]) if number % 2 else 0), head
+        yield export, changed_byte(head, chance)
+
+
+def changed_byte(content: bytes, chance: random.Random, first: int = 0) -> bytes:
+    place = chance.randrange(first, len(content))
+    return content[:place] + bytes([content[place] ^ 1 << chance.randrange(7)]) + content[place + 1:]
+
+
+def check_forged_proofs(node: Node, given: argparse.Namespace) -> None:
+    for name, option in PROOFS.items():
+        proof, chance, refused = (node.folder / name).read_bytes(), random.Random(given.seed), 0
+        example = [sys.executable, "-S", str(EXAMPLES / "verify-proof.py"), "forged.json", option, "head.json"]
+        if option == "--from":
+            (node.folder / "later.json").write_text(json.dumps(json.loads(proof)["second"]))
+            example += ["--head", "later.json"]
+        expected = run([*example[:3], name, *example[4:]], cwd=node.folder)
+        for number in range(given.changes):
+            (node.folder / "forged.json").write_bytes(changed_byte(proof, chance))
+            result = subprocess.run(example, cwd=node.folder, capture_output=True, text=True, check=False)
+            require(result.returncode or result.stdout == expected, f"forgery {number} of {name} passes: {result.stdout}")
+            refused += result.returncode != 0
+        print(f"{refused} of {given.changes} forgeries of {name} are refused, and the others change no output")
 
 
 def check_forgeries(node: Node, given: argparse.Namespace) -> None:
@@ -169,3 +188,4 @@ def check_auditor(program: str, folder: Path, given: argparse.Namespace) -> None
         check_online(node)
         check_export(node, "export-after-restore", given)
     check_forgeries(node, given)
+    check_forged_proofs(node, given)

@@ -47,7 +47,8 @@ function slide(step) {
 function timeBar({ steps, moment, index, is_loading }) {
   const step = sliding ?? moment?.step ?? steps;
   const label = moment
-    ? [h("strong", `Record ${moment.record}`), moment.time_milliseconds && ` · ${time(moment.time_milliseconds)} · ${moment.summary}`]
+    ? [h("strong", `Record ${moment.record}`), moment.time_milliseconds && ` · ${time(moment.time_milliseconds)} · ${moment.summary}`,
+      !moment.is_verified && " · not verified: an older version has kept too few records"]
     : [h("strong", "Now"), ` · record ${index} · `, is_loading ? "loading the history…" : `${count(steps, "change")} so far`];
   const oninput = (event) => slide(Number(event.currentTarget.value));
   return h(`div.timebar.${moment ? "past" : ""}`,

@@ -1,3 +1,4 @@
+import Metadata
 import MySQLBinlog
 import MySQLClient
 import StreamFormats
@@ -41,7 +42,10 @@ final class MySQLImportConnection {
         "\(server) no longer has the binlog that the import needs; let it keep binlogs for longer (\(text))",
         .copyAgain)
     }
-    return ImportFailure("\(server): \(error)", passes || number == BinlogStream.refusal ? .retry : .resume).caused(
+    // These quote a value, which the metadata log would keep for ever.
+    let shown =
+      [1062, 1292, 1300, 1366, 1411, 1586].contains(number) ? "\(RecordedMessage.cut(text)) (\(number))" : "\(error)"
+    return ImportFailure("\(server): \(shown)", passes || number == BinlogStream.refusal ? .retry : .resume).caused(
       by: causes[number])
   }
 

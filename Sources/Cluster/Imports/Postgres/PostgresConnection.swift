@@ -1,5 +1,6 @@
 import CLibPQ
 import Glibc
+import Metadata
 
 /// A connection of libpq.
 final class PostgresConnection {
@@ -86,12 +87,12 @@ final class PostgresConnection {
       return ImportFailure("\(server): \(text)", .retry)
     }
     let passes = ["08", "40", "53", "57", "55006", "55P03", "72000"].contains { state.hasPrefix($0) }
-    // The detail of a violated check has the whole row, which the metadata log would keep for ever.
-    let parts: [Unicode.Scalar] = state == "23502" || state == "23514" ? ["M"] : ["M", "D", "H"]
-    return ImportFailure(
-      "\(server): " + parts.compactMap(field).joined(separator: "; ") + " (\(state))",
-      passes ? .retry : .resume
-    ).caused(by: Self.causes[state])
+    // An error about data quotes values, which the metadata log would keep for ever.
+    let text =
+      ["22", "23"].contains(state.prefix(2))
+      ? RecordedMessage.cut(field("M") ?? "", keeping: Set(["t", "c", "n", "d"].compactMap(field)))
+      : ["M", "D", "H"].compactMap(field).joined(separator: "; ")
+    return ImportFailure("\(server): \(text) (\(state))", passes ? .retry : .resume).caused(by: Self.causes[state])
   }
 
   /// Also starts a COPY or a stream.

@@ -17,7 +17,7 @@ package enum PasswordMask {
   /// only its first word remains.
   package static func shown(_ statement: String) -> String {
     let text = Words(statement)
-    guard let (head, end) = text.password else { return statement }
+    guard let (head, end) = text.password ?? text.setPassword.map({ (0, $0) }) else { return statement }
     return text.prefix(head == 0 ? end : 0) + omitted
   }
 
@@ -67,6 +67,11 @@ package enum PasswordMask {
         if word == 1, has(["set"], at: 0), has(["password"], at: 1) { return (0, 1) }
       }
       return nil
+    }
+
+    /// The second word of the first SET PASSWORD, also behind a comment or within a string.
+    var setPassword: Int? {
+      ranges.indices.dropFirst().first { has(["set"], at: $0 - 1) && has(["password"], at: $0) }
     }
 
     /// Whether CREATE [OR REPLACE] or ALTER stands at a word, with one of the nouns after it.

@@ -17,6 +17,9 @@ package struct PermanentTree: Sendable, Equatable {
     (self.tree, self.firstIndex, self.olderCount, self.olderRoot) = (tree, firstIndex, olderCount, olderRoot)
   }
 
+  /// Whether no record of another tree came before its first one.
+  package var isWhole: Bool { firstIndex > 0 && olderCount == 0 }
+
   /// Adds a permanent record, before it is added to the tree of all records.
   mutating func append(_ record: Record, before all: inout RecordTree) {
     let restarts = record.events.contains {

@@ -162,6 +162,9 @@ package nonisolated struct Kunlog_Metadata_V1_ImageAtRequest: Sendable {
   /// transactions.
   package var allowPruned: Bool = false
 
+  /// Compare the state with the verified permanent records. DATA_LOSS if it differs.
+  package var verify: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Moment: Equatable, Sendable {
@@ -189,6 +192,9 @@ package nonisolated struct Kunlog_Metadata_V1_ImageAtResponse: Sendable {
   /// Clears the value of `part`. Subsequent reads from it will return its default value.
   package mutating func clearPart() {self._part = nil}
 
+  /// Not set without `verify`, or if an older version has kept too few records to compute the state.
+  package var isVerified: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -203,6 +209,8 @@ package nonisolated struct Kunlog_Metadata_V1_SealedImageAtResponse: Sendable {
   // methods supported on all messages.
 
   package var part: Data = Data()
+
+  package var isVerified: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1211,7 +1219,7 @@ nonisolated extension Kunlog_Metadata_V1_ChroniclePart.End: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImageAtRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{3}time_microseconds\0\u{3}only_transactions\0\u{3}with_secrets\0\u{3}allow_pruned\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}index\0\u{3}time_microseconds\0\u{3}only_transactions\0\u{3}with_secrets\0\u{3}allow_pruned\0\u{1}verify\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1239,6 +1247,7 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
       case 4: try { try decoder.decodeSingularBoolField(value: &self.onlyTransactions) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.withSecrets) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.allowPruned) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.verify) }()
       default: break
       }
     }
@@ -1272,6 +1281,9 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
     if self.allowPruned != false {
       try visitor.visitSingularBoolField(value: self.allowPruned, fieldNumber: 6)
     }
+    if self.verify != false {
+      try visitor.visitSingularBoolField(value: self.verify, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1281,6 +1293,7 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
     if lhs.onlyTransactions != rhs.onlyTransactions {return false}
     if lhs.withSecrets != rhs.withSecrets {return false}
     if lhs.allowPruned != rhs.allowPruned {return false}
+    if lhs.verify != rhs.verify {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1288,7 +1301,7 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtRequest: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Metadata_V1_ImageAtResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImageAtResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}part\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}part\0\u{3}is_verified\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1297,6 +1310,7 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtResponse: SwiftProtobuf.Message,
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularMessageField(value: &self._part) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isVerified) }()
       default: break
       }
     }
@@ -1310,11 +1324,15 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtResponse: SwiftProtobuf.Message,
     try { if let v = self._part {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
     } }()
+    if self.isVerified != false {
+      try visitor.visitSingularBoolField(value: self.isVerified, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_ImageAtResponse, rhs: Kunlog_Metadata_V1_ImageAtResponse) -> Bool {
     if lhs._part != rhs._part {return false}
+    if lhs.isVerified != rhs.isVerified {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1322,7 +1340,7 @@ nonisolated extension Kunlog_Metadata_V1_ImageAtResponse: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_SealedImageAtResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SealedImageAtResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}part\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}part\0\u{3}is_verified\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1331,6 +1349,7 @@ nonisolated extension Kunlog_Metadata_V1_SealedImageAtResponse: SwiftProtobuf.Me
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBytesField(value: &self.part) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isVerified) }()
       default: break
       }
     }
@@ -1340,11 +1359,15 @@ nonisolated extension Kunlog_Metadata_V1_SealedImageAtResponse: SwiftProtobuf.Me
     if !self.part.isEmpty {
       try visitor.visitSingularBytesField(value: self.part, fieldNumber: 1)
     }
+    if self.isVerified != false {
+      try visitor.visitSingularBoolField(value: self.isVerified, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_SealedImageAtResponse, rhs: Kunlog_Metadata_V1_SealedImageAtResponse) -> Bool {
     if lhs.part != rhs.part {return false}
+    if lhs.isVerified != rhs.isVerified {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

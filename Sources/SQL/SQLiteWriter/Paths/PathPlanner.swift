@@ -80,7 +80,10 @@ package final class PathPlanner {
 
   /// nil if there is nothing to choose, or if the SELECT has a form for which SQLite chooses.
   func search(_ select: Select, _ goal: SearchGoal, _ writer: SQLWriter) -> Search? {
-    guard choosesPaths, let join = FlatJoin(select), (1...JoinPlanner.maximumTables).contains(join.inner.count),
+    guard choosesPaths, let join = FlatJoin(select), (1...JoinPlanner.maximumTables).contains(join.inner.count)
+    else { return nil }
+    if !select.isGrouped, goal.order.isEmpty, let scan = wholeScan(join, writer) { return scan }
+    guard
       join.inner.contains(where: { hasSecondaryIndex($0, writer) }) || join.conjuncts.contains(where: \.hasSubquery)
         || join.inner.count > 1 && goal.wantedRows != nil && !goal.order.isEmpty || forcedPath > 0,
       !findsOneRow(join, writer)
@@ -123,6 +126,17 @@ package final class PathPlanner {
     // SQLite may find a better path by conditions that hold only for some parameters.
     guard !table.hasUnknownComparison, table.indexedConditions.allSatisfy(\.tests.isEmpty) else { return nil }
     return Search(join: join, plans: [Search.Plan(paths: [scan.path], cost: 0)])
+  }
+
+  /// Reads all rows of a table by its key. Replicas may store large rows in different orders, and a client's scan can only go on after a
+  /// failover if the order is the same.
+  private func wholeScan(_ join: FlatJoin, _ writer: SQLWriter) -> Search? {
+    guard join.inner.count == 1, join.conjuncts.isEmpty, join.padded.isEmpty, forcedPath == 0, !writer.isInSource,
+      !writer.rangeTable.keepsScanOrder, case let id = join.inner[0],
+      case .table(let table) = writer.rangeTable[id].source, writer.usedColumns[id]?.count == table.columns.count,
+      let found = paths(of: id, where: [], writer)
+    else { return nil }
+    return Search(join: join, plans: [Search.Plan(paths: [AccessPath(found.table)], cost: 0)])
   }
 
   /// SQLite knows nothing of hints, so it gets no choice if there are any.

@@ -270,8 +270,8 @@ package final class SchemaReconciler {
     let image = feed.image
     var table = image.tablets[tablet]?.tableID
     while let id = table {
-      if let change = image.schemaChanges.ofObject[id] {
-        let reason = String("\(SQLState.uniqueViolation.rawValue) \(reason)".prefix(250))
+      if let change = image.schemaChanges.ofObject[id], let table = image.tables[id] {
+        let reason = SQLError(.uniqueViolation, reason).recordedReason(about: table, indexes: image.indexes(of: id))
         LoopActor.start { _ = await self.feed.record([.schemaChange(.fail(change, reason: reason))]) }
         return
       }

@@ -135,7 +135,7 @@ final class ShadowKeeper {
   private func tell(_ item: Wanted, _ shadow: TabletShadow) async {
     let id = item.change.plan.id
     if let error = shadow.failure {
-      let reason = String("\(error.sqlState.rawValue) \(error.recordedMessage)".prefix(250))
+      let reason = error.recordedReason(about: item.copy.table, indexes: item.copy.indexes)
       logger.notice("schema change \(id) fails: \(error.message.prefix(250))")
       _ = await feed.record([.schemaChange(.fail(id, reason: reason))])
       return

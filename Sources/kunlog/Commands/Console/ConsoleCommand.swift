@@ -47,7 +47,7 @@ struct ConsoleCommand: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-    let client = try await cluster.connect(principal: "console")
+    let client = try await cluster.connect(principal: "console", readsOlderVerifiers: false)
     defer { client.stop() }
     let tls = tlsKey.map {
       TLSConfiguration(

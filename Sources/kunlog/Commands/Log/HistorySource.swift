@@ -73,6 +73,17 @@ enum HistorySource {
     }
   }
 
+  /// The verified permanent records in a range.
+  func permanentRecords(after first: UInt64, through last: UInt64) async throws -> [Record] {
+    switch self {
+    case .cluster(let client, _):
+      var query = HistoryQuery()
+      (query.from, query.to, query.skipsRoutine) = (first + 1, last, true)
+      return first < last ? try await client.search(query).found.map(\.record) : []
+    case .export(let export): return export.records.filter { $0.index > first && $0.index <= last }.map(\.shown)
+    }
+  }
+
   /// See `LogHistory.read`.
   func read(from: UInt64?, isQuiet: Bool = false, _ body: @LoopActor (Record) throws -> Bool) async throws {
     switch self {

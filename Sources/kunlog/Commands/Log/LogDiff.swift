@@ -31,15 +31,13 @@ struct LogDiff: AsyncParsableCommand {
     let (before, after) = (try await source.image(at: from).image, try await source.image(at: to).image)
     var diff = ImageDiff(from: before, to: after)
     var statements: [ImageDiff.StatedChange] = []
-    try await source.read(from: before.index + 1, isQuiet: true) { record in
-      guard record.index <= after.index else { return false }
+    for record in try await source.permanentRecords(after: before.index, through: after.index) {
       for statement in record.statements {
         statements.append(
           ImageDiff.StatedChange(
             index: record.index, principal: statement.principal, statement: statement.text,
             milliseconds: max(0, record.timeMicroseconds - statement.startedMicroseconds) / 1000))
       }
-      return true
     }
     diff.statements = statements
     guard !json else { return StandardStream.output.write(JSONOutput.text(diff) + "\n") }

@@ -41,13 +41,20 @@ struct PastImage: Sendable {
 
   @LoopActor
   private static func read(_ client: MetadataClient, at moment: HistoryMoment) async throws(MetadataError) -> Image {
-    do throws(MetadataError) { return try await client.image(at: moment) } catch {
+    let found: (image: Image, isVerified: Bool)
+    do throws(MetadataError) { found = try await client.auditedImage(at: moment) } catch {
       guard case .compacted = error else { throw error }
+      let image = try await client.auditedImage(at: moment, allowsPruned: true).image
+      StandardStream.error.write(
+        "note: the routine records of that time are pruned, so sequences and transactions may differ\n")
+      return image
     }
-    let image = try await client.image(at: moment, allowsPruned: true)
-    StandardStream.error.write(
-      "note: the routine records of that time are pruned, so sequences and transactions may differ\n")
-    return image
+    if !found.isVerified {
+      StandardStream.error.write(
+        "note: the state at record \(found.image.index) is not verified, because an older version has kept too few records\n"
+      )
+    }
+    return found.image
   }
 }
 

@@ -49,7 +49,8 @@ final class QuickstartSession {
     }
     var metadata = MetadataClient.Configuration(
       endpoints: try directory.metaEndpoints(), tls: tls, principal: "quickstart", clusterID: layout.clusterIdentity)
-    metadata.endpointsFile = directory.metaEndpointsFile
+    // The client also serves the console.
+    (metadata.endpointsFile, metadata.readsOlderVerifiers) = (directory.metaEndpointsFile, false)
     let client = MetadataClient(metadata)
     var console: ConsoleServer?
     defer {

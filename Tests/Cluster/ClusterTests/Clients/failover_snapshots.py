@@ -7,12 +7,11 @@ import psycopg
 from operating import connect, kill, run, wait_for_status, wait_until_all_run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
-# Short rows, because replicas may store long ones in different orders.
-ROWS = 50_000
+ROWS = 20_000
 main = connect(port)
 main.execute("create table wide (id int primary key, amount int, filler text) with (shard = 1)")
 main.execute("create table narrow (id int primary key, amount int) with (shard = 2)")
-main.execute(f"insert into wide select n, 0, repeat('x', 800) from generate_series(1, {ROWS}) n")
+main.execute(f"insert into wide select n, 0, repeat('x', 2000) from generate_series(1, {ROWS}) n")
 main.execute("insert into narrow values (1, 0)")
 BOTH = "select (select sum(amount) from wide), (select sum(amount) from narrow)"
 

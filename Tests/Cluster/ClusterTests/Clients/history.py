@@ -137,3 +137,10 @@ db.execute("analyze large")
 run(kunlog, "table", "split", "large", "--into", 2, "--spread", "--alone", "--data", data)
 assert refused(db, "alter table large alter e type int using e::int") == "22P02"
 assert "hunter" not in log("show", "--kind", "SchemaChangeFailed", says="invalid input syntax for type integer")
+
+# A routine can put a row's value into any error.
+db.execute("""create function shout(e text) returns bool immutable language plpgsql
+              as $$ begin raise 'bad %', e using errcode = 'check_violation'; end $$""")
+assert refused(db, "alter table large add check (shout(e))") == "23514"
+assert refused(db, "alter table large alter e type regclass using e::regclass") in ("42P01", "0A000")
+assert "hunter" not in log("show", "--kind", "SchemaChangeFailed")
