@@ -85,6 +85,39 @@ struct ForkCommitTests {
     for replica in replicas { await replica.finish() }
   }
 
+  @Test("A busy log leaves its file alone until the next checkpoint, and older versions as they were")
+  func busyLog() async throws {
+    let fixture = try await EngineFixture.durable { _ in }
+    try await fixture.createAccounts(1, uniqueName: false)
+    try await insert(1...100, bytes: 40_000, fixture)
+    try await fixture.checkpoint()
+    let (tablet, path) = (TabletID(rawValue: 1), "\(fixture.directory)/tablets/t1.sqlite-wal")
+    var (letter, keptFile) = (UInt8(ascii: "A"), 0)
+    func fill(_ row: Int64) async throws {
+      try await fixture.writeAlone(
+        "UPDATE t1 SET name = printf('%.40000c', char(\(letter))), amount = amount + 1 WHERE id = ?1", 1,
+        rows: [[.integer(row)]])
+    }
+    for _ in 1...4 {
+      let (before, older) = (try await fixture.checksum(1), try await fixture.engine.fix([tablet]))
+      for row: Int64 in 1...99 { try await fill(row) }
+      let frames = try FileSystem.read(path).dropFirst(32)
+      try await fill(100)
+      if try FileSystem.read(path).dropFirst(32) == frames { keptFile += 1 }
+      #expect(try await older.checksum(of: tablet) == before)
+      await older.close()
+      letter += 1
+    }
+    #expect(keptFile > 0)
+    try await fixture.checkpoint()
+    #expect(try FileSystem.size(path) == 0)
+    await fixture.closeAndRenew()
+    try await fixture.open()
+    let rows = try await fixture.readAlone("SELECT sum(amount) || substr(min(name), 1, 1) FROM t1", [1])
+    #expect(rows == [[.text("400D")]])
+    await fixture.finish()
+  }
+
   @Test("The logged rows are applied if another commit came first")
   func current() async throws {
     let fixture = EngineFixture()

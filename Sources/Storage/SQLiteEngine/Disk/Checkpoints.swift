@@ -105,7 +105,7 @@ final class Checkpoints {
           }
         }
         // A reader has kept it. The next checkpoint tries again to free it.
-        if sealed.owner.logTail.sizeBytes != nil { changed.insert(id) }
+        if sealed.owner.logTail.range != nil { changed.insert(id) }
         draft.changes[id] = .init(
           path: path, sealed: sealed, syncedPages: former?.version == version ? former?.pageCount ?? 0 : 0)
         draft.manifest.tablets[id] = .init(

@@ -49,6 +49,9 @@ final class PageStore: Sendable {
   /// Freeing this many pages takes about a millisecond.
   private static let manyPages = 4096
 
+  /// How many more `LogTail`s may hold a whole log, of about 4 MiB. Most of the memory is for forks.
+  let freeLogCount = Mutex(4)
+
   private let file: SlotFile
   private let closer: WorkerThread
   private let memory: PageMemory

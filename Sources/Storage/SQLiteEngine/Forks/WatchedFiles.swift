@@ -172,8 +172,8 @@ enum WatchedFiles {
   private static func size(ofLog log: File, into size: UnsafeMutablePointer<sqlite3_int64>) -> Int32 {
     let result = addition(of: log).pointee.original.pointee.xFileSize(log, size)
     // A shorter file is a new one, after the last connection has deleted the log.
-    if size.pointee >= LogTail.start, let tail = pages(of: log).logTail.sizeBytes {
-      size.pointee = sqlite3_int64(LogTail.start + tail)
+    if let tail = pages(of: log).logTail.range, size.pointee >= tail.lowerBound {
+      size.pointee = sqlite3_int64(tail.upperBound)
     }
     return result
   }
@@ -196,7 +196,10 @@ enum WatchedFiles {
 
   private static func writeFrames(_ bytes: UnsafeMutableRawPointer, to log: File, at offset: Int, count: Int) -> Int32 {
     let added = addition(of: log)
-    if offset == 0 { willRestart(log) }
+    if offset == 0 {
+      willRestart(log)
+      added.pointee.pages.logTail.restart()
+    }
     let first = WALFormat.frame(at: offset)
     // SQLite writes a page in one piece, because it never syncs.
     let frames = first..<(added.pointee.hasChecksums ? WALFormat.frame(at: offset + count) : first)
@@ -237,13 +240,15 @@ enum WatchedFiles {
     let added = addition(of: file)
     defer { PageCache.invalidate(added.pointee.cached) }
     guard added.pointee.isLog else { return extend(file, toPages: size / pageBytes) }
-    if size == 0 { willRestart(file) }
-    let inFile = added.pointee.pages.logTail.sizeBytes == nil ? size : min(size, LogTail.start)
+    if size == 0 {
+      willRestart(file)
+      added.pointee.pages.logTail.drop()
+    }
+    let inFile = min(size, added.pointee.pages.logTail.range?.lowerBound ?? size)
     return added.pointee.original.pointee.xTruncate(file, sqlite3_int64(inFile))
   }
 
   private static func willRestart(_ log: File) {
     for source in pages(of: log).sources { source.willRestartLog() }
-    pages(of: log).logTail.drop()
   }
 }

@@ -111,15 +111,15 @@ extension TabletConnection {
   /// Moves the write-ahead log into the file, without waiting; false if a reader holds a part back. Nobody may write meanwhile.
   func checkpointWhole() throws(EngineFailure) -> Bool {
     let database = try database()
-    defer { dropLogTail() }
+    defer { dropLogTail { $0.range != nil } }
     return try checked { () throws(SQLiteError) in try database.checkpointWhole() }
   }
 
   /// Frees the `LogTail` unless somebody reads the log. Then its next restart does.
-  private func dropLogTail() {
+  private func dropLogTail(if isDue: (LogTail) -> Bool) {
     var file: WatchedFiles.File?
     sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, &file)
-    guard let file, WatchedFiles.pages(of: file).logTail.sizeBytes != nil else { return }
+    guard let file, isDue(WatchedFiles.pages(of: file).logTail) else { return }
     sqlite3_busy_timeout(handle, 0)
     sqlite3_wal_checkpoint_v2(handle, "main", SQLITE_CHECKPOINT_TRUNCATE, nil, nil)
     sqlite3_busy_timeout(handle, Int32(Self.busyMilliseconds))
@@ -134,7 +134,7 @@ extension TabletConnection {
     }
     if !LoopActor.isCurrent {
       log.noteCommitOnWorker()
-      dropLogTail()
+      dropLogTail(if: \.isLong)
     }
     // The progress handler is also called after the last step.
     if let failure, failure.error.sqlState != .queryCanceled || isInTransaction { throw failure }

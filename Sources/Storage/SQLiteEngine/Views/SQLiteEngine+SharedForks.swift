@@ -54,13 +54,13 @@ extension TabletHistory {
 
 extension SQLError {
   fileprivate static let beforeBeginning = SQLError(
-    SQLState(rawValue: "72000"), "snapshot too old",
+    .snapshotTooOld, "snapshot too old",
     detail: "A table was created, truncated, rewritten or moved after that moment, or its replicas have started since.",
     hint: "Read a later moment.")
 
   fileprivate static func beyondRetention(_ retention: Retention) -> SQLError {
     SQLError(
-      SQLState(rawValue: "72000"), "snapshot too old",
+      .snapshotTooOld, "snapshot too old",
       detail: "A replica keeps the changes of \(retention.seconds) s, up to \(retention.bytes >> 20) MiB, "
         + "and none from before a table moved there.",
       hint: "Read a later moment, or see: kunlog cluster retention")
