@@ -90,7 +90,7 @@ package struct Triggers {
   private func interpret(_ firings: [Firing]) async throws(SQLError) -> [[StoredValue]?] {
     session.routines.triggerDepth += 1
     defer { session.routines.triggerDepth -= 1 }
-    return try await session.interpreting { try firings.map($0.fire) }
+    return try await session.interpreting { try $0.fire(firings) }
   }
 
   /// Runs AFTER triggers, except the deferred ones, which it notes.

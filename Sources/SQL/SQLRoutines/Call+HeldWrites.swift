@@ -5,7 +5,7 @@ import SQLTypes
 ///
 /// That is allowed only where nobody can tell. The routine never asks how many rows a statement has written, and none of its
 /// handlers could see what it has done after a run that fails. The runs are sent before anything else that has an effect or could see
-/// them, and before the routine ends.
+/// them, and before the routine ends. A trigger that fires for several rows in a row counts as one routine.
 struct HeldWrites {
   fileprivate static let maximumRuns = 500
   fileprivate static let maximumBytes = 1 << 20
@@ -55,6 +55,18 @@ extension Call {
       }
     }
     (step, isInContext) = present
+  }
+
+  /// Goes on with the writes that the trigger's firing for the last row has left. Those of another trigger are sent.
+  func takeHeldWrites(of earlier: Call?) throws(SQLError) {
+    guard let earlier else { return }
+    guard earlier.routine === routine, earlier.mysql.table == mysql.table else { return try earlier.sendLeftWrites() }
+    (held, repeatableWrites) = (earlier.held.take(), earlier.repeatableWrites)
+  }
+
+  /// After the call has ended.
+  func sendLeftWrites() throws(SQLError) {
+    do { try sendHeldWrites() } catch { throw inContext(error) }
   }
 
   /// The error of a held write, which would have come first; otherwise the given one.

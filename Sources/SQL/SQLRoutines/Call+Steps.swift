@@ -37,7 +37,8 @@ extension Call {
       let jump = try handlers.isEmpty ? run(body) : run(body, handlers, state: state)
       if case .leave(let left?, _)? = jump, left == label { return nil }
       return jump
-    case .assign(let target, let sql): try assign(value(sql, as: place(of: target).type), to: target)
+    case .assign(let target, let sql):
+      if try !changeElement(of: target, sql) { try assign(value(sql, as: place(of: target).type), to: target) }
     case .choice(let branches, let otherwise):
       for branch in branches where try isTrue(branch.condition) { return try run(branch.body) }
       if otherwise == nil, routine.program.mysql != nil {

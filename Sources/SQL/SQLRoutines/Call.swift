@@ -51,7 +51,8 @@ final class Call {
     plans = Array(repeating: nil, count: routine.plans.count)
   }
 
-  func run() throws(SQLError) -> Value {
+  /// - Parameter leavesHeldWrites: the caller passes them on to the next call, or sends them.
+  func run(leavesHeldWrites: Bool = false) throws(SQLError) -> Value {
     interpreter.calls.append(self)
     interpreter.depth += 1
     defer {
@@ -64,7 +65,7 @@ final class Call {
       guard routine.program.mysql == nil else { return try asStoredProgram(body) }
       if routine.changesSession { try ask(.enter(routine.function)) }
       let value = try body()
-      try sendHeldWrites()
+      if !leavesHeldWrites { try sendHeldWrites() }
       if routine.changesSession { try ask(.leave) }
       return value
     } catch { throw inContext(firstError(error)) }
@@ -263,7 +264,7 @@ final class Call {
   /// The value of arithmetic on integers that has run before; nil if it takes more.
   func quickInteger(_ sql: Program.SQL) -> Int64? { plans[sql.number]?.direct.flatMap(integer) }
 
-  private func integer(_ direct: RoutineExpression.Direct) -> Int64? {
+  func integer(_ direct: RoutineExpression.Direct) -> Int64? {
     switch direct {
     case .constant(let value): return value.integerValue
     case .variable(let slot, nil): return variables[slot].scalar.integerValue
@@ -290,7 +291,13 @@ final class Call {
       case .variable(let slot, let field)?: value = Value(variables[slot][field], expression.type)
       default:
         value =
-          if let number = quickInteger(sql) { Value(.integer(number), expression.type) } else {
+          if let number = quickInteger(sql) {
+            Value(.integer(number), expression.type)
+          } else if let access = expression.elementAccess, access.change == nil,
+            let found = try evaluate(access, of: expression, plan)
+          {
+            Value(found, expression.type)
+          } else {
             try interpreter.evaluate(expression, plan, variables)
           }
       }

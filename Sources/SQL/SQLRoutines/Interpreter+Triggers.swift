@@ -71,8 +71,19 @@ package struct Firing: Sendable {
 }
 
 extension Interpreter {
-  /// Returns the row to go on with; nil if a BEFORE or INSTEAD OF trigger has dropped it.
-  package func fire(_ firing: Firing) throws(SQLError) -> [StoredValue]? {
+  /// Returns the rows to go on with; nil for one that a BEFORE or INSTEAD OF trigger has dropped.
+  package func fire(_ firings: [Firing]) throws(SQLError) -> [[StoredValue]?] {
+    var (rows, last) = ([[StoredValue]?](), Call?.none)
+    do { for firing in firings { rows.append(try fire(firing, after: &last)) } } catch {
+      // An error of these would have come first.
+      try last?.sendLeftWrites()
+      throw error
+    }
+    try last?.sendLeftWrites()
+    return rows
+  }
+
+  private func fire(_ firing: Firing, after last: inout Call?) throws(SQLError) -> [StoredValue]? {
     var new = firing.new
     var nulled: Set<Int> = []
     for armed in firing.triggers {
@@ -86,7 +97,8 @@ extension Interpreter {
       if !trigger.oldTable.isEmpty { call.tables[trigger.oldTable] = (armed.relation, firing.oldRows) }
       if !trigger.newTable.isEmpty { call.tables[trigger.newTable] = (armed.relation, firing.newRows) }
       let result: Value
-      do { result = try call.run() } catch {
+      try call.takeHeldWrites(of: exchange(&last, with: call))
+      do { result = try call.run(leavesHeldWrites: !routine.changesSession && call.tables.isEmpty) } catch {
         if routine.function.isMySQL, !decides { _ = try? host.ask(.countChangedRow) }
         throw error
       }

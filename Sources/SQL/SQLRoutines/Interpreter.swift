@@ -168,12 +168,15 @@ package final class Interpreter {
 
   func evaluate(_ expression: RoutineExpression, _ plan: ExpressionPlan, _ variables: [Value]) throws(SQLError) -> Value
   {
+    let values = plan.values(of: expression.dependencies.variables, variables)
+    return Value(try evaluate(expression.local, of: expression, values), expression.type)
+  }
+
+  func evaluate(_ local: LocalExpression, of expression: RoutineExpression, _ values: [StoredValue]) throws(SQLError)
+    -> StoredValue
+  {
     if expression.isVolatile || expression.dependencies.runsRoutines { try calls.last?.sendHeldWrites() }
-    var values = [StoredValue](repeating: .null, count: plan.places.count)
-    for place in expression.dependencies.variables {
-      values[place] = variables[plan.places[place].slot][plan.places[place].field]
-    }
-    return Value(try evaluate(PlanParameter.expression(expression.local).bound(values)), expression.type)
+    return try evaluate(PlanParameter.expression(local).bound(values))
   }
 
   private func evaluate(_ parameter: PlanParameter) throws(SQLError) -> StoredValue {

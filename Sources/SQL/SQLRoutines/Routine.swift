@@ -128,6 +128,13 @@ final class ExpressionPlan {
     (literalSettings, collation) = (variables.literalSettings, variables.callCollation)
   }
 
+  /// The parameters of the expression; null except for these places.
+  func values(of needed: Set<Int>, _ variables: [Value]) -> [StoredValue] {
+    var values = [StoredValue](repeating: .null, count: places.count)
+    for place in needed { values[place] = variables[places[place].slot][places[place].field] }
+    return values
+  }
+
   /// ALTER TABLE can change the type behind TYPE OF.
   func hasDeclaredTypes(of variables: RoutineVariables) -> Bool {
     declared == (variables.declaredTypes, variables.fieldTypes)

@@ -108,7 +108,7 @@ extension ExpressionAnalyzer {
           + source.type.displayName, at: location, hint: "You will need to rewrite or cast the expression.")
     }
     let value = try typing.coerce(
-      source, to: isSlice ? type.paddedBase : element.withoutDomain, .assignment, at: location)
+      source, to: isSlice ? type.paddedBase : element, .assignment, at: location)
     if isSlice {
       return typing.call(
         "array_set", [old, value] + (try bounds(subscripts, scope, at: location)), type.base,

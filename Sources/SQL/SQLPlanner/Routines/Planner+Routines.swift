@@ -16,6 +16,7 @@ package struct RoutineExpression: Sendable {
   package var type: SQLType
   package var direct: Direct?
   package var local: LocalExpression
+  package var elementAccess: ElementAccess?
   package var dependencies: PlanDependencies
   package var isVolatile: Bool
   /// In MySQL's dialect: see `TypeResolver.assignedType`.
@@ -66,10 +67,11 @@ extension Planner {
         .assignment)
     }
     value = try analyzer.typing.resolveUnknown(value)
-    let local = try SQLWriter(rangeTable: analyzer.rangeTable, place: .compute, tables: [:]).localExpression(
-      value, isStable: false)
+    let writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .compute, tables: [:])
+    let places = session.variables?.places ?? []
     return RoutineExpression(
-      type: value.type, direct: direct(value, session.variables?.places ?? []), local: local,
+      type: value.type, direct: direct(value, places), local: try writer.localExpression(value, isStable: false),
+      elementAccess: analyzer.mysql == nil ? ElementAccess(value, places, self, writer) : nil,
       dependencies: analyzer.dependencies, isVolatile: value.isVolatile, declaredType: declaredType)
   }
 
@@ -81,7 +83,7 @@ extension Planner {
     ">": { ($0 > $1 ? 1 : 0, false) }, ">=": { ($0 >= $1 ? 1 : 0, false) },
   ]
 
-  private func direct(_ value: TypedExpression, _ places: [(slot: Int, field: Int?)]) -> RoutineExpression.Direct? {
+  func direct(_ value: TypedExpression, _ places: [(slot: Int, field: Int?)]) -> RoutineExpression.Direct? {
     switch value.unwrapped {
     case .constant(let constant, _): return .constant(constant)
     case .parameter(let number, _): return .variable(places[number - 1].slot, field: places[number - 1].field)

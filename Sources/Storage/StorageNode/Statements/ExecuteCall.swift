@@ -293,7 +293,6 @@ final class ExecuteCall {
     guard ticket.map({ $0.sequence > 0 && $0.slot < CommitSlots.maximum }) ?? true else {
       throw protocolViolation("a commit needs a valid ticket")
     }
-    guard savepoints.count <= 1 << 12 else { throw protocolViolation("too many savepoints are open") }
     guard
       request.beforeSavepoint == 0
         || request.beforeSavepoint <= savepoints.count && shape.onlyReads
