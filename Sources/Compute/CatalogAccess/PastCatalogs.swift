@@ -78,7 +78,7 @@ final class PastCatalogs {
       switch error {
       case .compacted(let reason), .refused(let reason), .inFuture(let reason):
         throw SQLError(
-          SQLState(rawValue: "72000"), "snapshot too old",
+          .snapshotTooOld, "snapshot too old",
           detail: "The privileges of that moment are unknown: \(reason).",
           hint: "Read a later moment.")
       default: throw error.sqlError

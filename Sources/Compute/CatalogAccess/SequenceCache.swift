@@ -236,7 +236,7 @@ package final class SequenceCache {
       if needsNew { try await reserve(id, principal: principal, demand: demand) } else { prolong(id, from: askedAt) }
       silence = nil
     } catch {
-      if error.sqlState.rawValue == "2200H" { return prolong(id, from: askedAt) }
+      if error.sqlState == .sequenceGeneratorLimitExceeded { return prolong(id, from: askedAt) }
       // One failure proves little: a pause of this process ends a request too. The waiting statements try again.
       try? await loopSleep(milliseconds: 2 * Self.tickMilliseconds)
     }

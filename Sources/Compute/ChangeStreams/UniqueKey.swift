@@ -60,7 +60,7 @@ struct UniqueKey {
         values += zip(found, queriedTypes).map { (value: $0, type: $1) }
       } catch {
         // It names a type or a label that has been dropped or renamed since. That must not stop the stream for good.
-        guard ["22", "3F", "42"].contains(where: error.sqlState.rawValue.hasPrefix) else { throw error }
+        guard [.data, .schemaName, .syntaxOrAccess].contains(error.errorClass) else { throw error }
         return nil
       }
     }

@@ -31,6 +31,9 @@ extension ClientSession {
 extension SQLError {
   /// Errors that end the whole session (PostgreSQL 15 manual, appendix A: 57P0x and 25P03).
   package var endsSession: Bool {
-    ["57P01", "57P02", "57P03", "57P04", "57P05", "25P03"].contains(sqlState.rawValue)
+    [
+      .adminShutdown, .crashShutdown, .cannotConnectNow, .databaseDropped, .idleSessionTimeout,
+      .idleInTransactionTimeout,
+    ].contains(sqlState)
   }
 }

@@ -91,7 +91,7 @@ package final class ReplicaSnapshots {
     let seconds = Retention(metadata.image).seconds
     guard time >= now - Int64(seconds) * 1_000_000 else {
       throw SQLError(
-        SQLState(rawValue: "72000"), "snapshot too old",
+        .snapshotTooOld, "snapshot too old",
         detail: "kunlog.as_of reaches back \(seconds) s.",
         hint: "Read a later moment, or see: kunlog cluster retention")
     }

@@ -139,7 +139,7 @@ extension TableAlteration {
       if old.sequenceID == nil, text != written { try add(.setDefault(old.name, expression: text)) }
     } catch {
       // As in PostgreSQL, a default that does not fit is an error only when it is used.
-      if !old.isGenerated, error.sqlState.rawValue.hasPrefix("22") { return }
+      if !old.isGenerated, error.errorClass == .data { return }
       guard error.sqlState == .datatypeMismatch else { throw error }
       let subject = old.isGenerated ? "generation expression" : "default"
       throw SQLError(

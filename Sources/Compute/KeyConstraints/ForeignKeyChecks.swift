@@ -11,6 +11,11 @@ import SQLTypes
 package struct ForeignKeyChecks {
   typealias Reference = ReferenceChecks.Reference
 
+  /// How often it looks for a row that keeps changing its tablet.
+  private static let maximumTries = 20
+  private static let concurrentUpdate = SQLError(
+    .serializationFailure, "could not serialize access due to concurrent update")
+
   private let access: any KeyAccess
 
   package init(_ access: any KeyAccess) { self.access = access }
@@ -31,7 +36,8 @@ package struct ForeignKeyChecks {
       }
     }
     // The default may be the very key that is gone. As in PostgreSQL, that check is never deferred.
-    for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .setDefault {
+    for (reference, changes) in groups(of: keys)
+    where reference.action(for: changes) == .setDefault || mayHaveMissedRows(reference, changes) {
       try await checkGone(changes.map(\.old), reference)
     }
     for (check, needed) in zip(keys.checks.referencing, keys.needed) where !needed.keys.isEmpty {
@@ -42,6 +48,14 @@ package struct ForeignKeyChecks {
         try await checkNeeded(needed.keys, reference)
       }
     }
+  }
+
+  /// Only under READ COMMITTED does an action notice a row that changes its piece.
+  private func mayHaveMissedRows(_ reference: Reference, _ changes: [CheckedKeys.Change]) -> Bool {
+    guard access.isRepeatableRead, [.cascade, .setNull].contains(reference.action(for: changes)),
+      let table = access.image.tables[reference.tableID]
+    else { return false }
+    return access.image.movesRows(of: table, keeping: reference.key.columns)
   }
 
   /// Locks the rows that new ones refer to. Returns the keys that the end of the statement must still check.
@@ -157,20 +171,26 @@ package struct ForeignKeyChecks {
 
   /// Throws 23503 for the first key to which a row still refers, after waiting for transactions that are deleting such rows.
   func refuse(_ keys: [[StoredValue]], _ reference: Reference) async throws(SQLError) {
-    guard !keys.isEmpty, let table = access.image.tables[reference.tableID] else { return }
-    for key in keys {
+    for key in keys where try await locksReferringRow(key, reference) { throw stillReferenced(key, reference) }
+  }
+
+  private func locksReferringRow(_ key: [StoredValue], _ reference: Reference) async throws(SQLError) -> Bool {
+    guard let table = access.image.tables[reference.tableID] else { return false }
+    for _ in 0..<Self.maximumTries {
       do {
-        if try await access.newestRows(of: reference.key.statement(.lockOne, on: table, keys: [key])).isEmpty {
-          continue
+        if try await !access.newestRows(of: reference.key.statement(.lockOne, on: table, keys: [key])).isEmpty {
+          return true
         }
       } catch {
         // A row that is later than the transaction's snapshot cannot be locked, but it counts.
-        guard error.sqlState == .serializationFailure, try await !used([key], reference).isEmpty else {
-          throw error
-        }
+        guard error.sqlState == .serializationFailure, try await !used([key], reference).isEmpty else { throw error }
+        return true
       }
-      throw stillReferenced(key, reference)
+      // The row may have gone to a tablet that was asked earlier.
+      guard access.image.movesRows(of: table, keeping: reference.key.columns), try await !used([key], reference).isEmpty
+      else { return false }
     }
+    return true
   }
 
   /// Those of the keys that the referenced table does not have. The rows of the others are locked.
@@ -178,9 +198,7 @@ package struct ForeignKeyChecks {
     _ keys: [[StoredValue]], _ key: ForeignKeyDefinition, tries: Int = 0
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty else { return [] }
-    guard tries < 20 else {
-      throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
-    }
+    guard tries < Self.maximumTries else { throw Self.concurrentUpdate }
     let keys = asReferenced(keys, key)
     let found = try await access.lockReferenced(keys, by: key)
     var missing = keys.filter { !found.contains($0) }
@@ -208,7 +226,7 @@ package struct ForeignKeyChecks {
     }
     let places = index.parts.compactMap { key.referencedColumns.firstIndex(of: $0.column) }
     for part in BoundKeyStatement.batches(keys.map { key in places.map { key[$0] } }, of: access.batchSize) {
-      if try await !access.newestRows(of: BoundKeyStatement(.index(index.id, .findOne), keys: part)).isEmpty {
+      if try await !access.rowsOfOneMoment(of: BoundKeyStatement(.index(index.id, .findOne), keys: part)).isEmpty {
         return true
       }
     }
@@ -222,7 +240,17 @@ package struct ForeignKeyChecks {
     guard !keys.isEmpty, let table = access.image.tables[reference.tableID] else { return [] }
     var found: [[StoredValue]] = []
     for part in BoundKeyStatement.batches(keys, of: access.batchSize) {
-      found += try await access.newestRows(of: reference.key.statement(.findKeys, on: table, keys: part))
+      let query = reference.key.statement(.findKeys, on: table, keys: part)
+      let newest = try await access.newestRows(of: query)
+      found += newest
+      // That has waited for all writers of new references, but may have missed a row on its way to another tablet.
+      guard newest.count < part.count, access.image.movesRows(of: table, keeping: reference.key.columns) else {
+        continue
+      }
+      let missed = Set(try await access.rowsOfOneMoment(of: query)).subtracting(newest)
+      // An old snapshot cannot tell whether they have moved or gone.
+      if !missed.isEmpty, access.isRepeatableRead { throw Self.concurrentUpdate }
+      found += missed
     }
     found = asReferenced(found, reference.key)
     guard found.count > 1 else { return found }
@@ -326,6 +354,13 @@ extension ForeignKeyDefinition {
 }
 
 extension Image {
+  /// Whether an update can take a row to another piece without changing these columns. It then does not lock the row's parent.
+  fileprivate func movesRows(of table: TableDefinition, keeping columns: [Int]) -> Bool {
+    leaves(of: table.id).contains { leaf in
+      isSplit(leaf.id) && pieceKey(of: leaf.id).map { !columns.contains($0.column) } == true
+    }
+  }
+
   /// A foreign key as it is now; nil if it was dropped. Plans for the referenced table do not follow its changes.
   func reference(_ id: ObjectID) -> ReferenceChecks.Reference? {
     guard let table = tableOfForeignKey[id].flatMap({ tables[$0] }) else { return nil }

@@ -33,6 +33,8 @@ package protocol KeyAccess {
   func rows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
   /// Runs a query on the newest rows.
   func newestRows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
+  /// Rows of one moment: the transaction's snapshot if it has one, else the present. `newestRows` asks each shard at another moment.
+  func rowsOfOneMoment(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
   /// For each value, the split keys of the newest rows that have it; nil if no global index can tell.
   func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]?
   /// Runs a write with its triggers and checks. Returns the number of changed rows.

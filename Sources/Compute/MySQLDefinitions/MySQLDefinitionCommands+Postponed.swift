@@ -65,7 +65,7 @@ extension MySQLDefinitionCommands {
         try await asStep { () throws(SQLError) in try await restore(view) }
       } catch {
         // Another session may have restored it first.
-        try refuse(error, onlyWarns: error.sqlState.rawValue.hasPrefix("42"))
+        try refuse(error, onlyWarns: error.errorClass == .syntaxOrAccess)
       }
     }
     for key in options.compactMap(PostponedForeignKey.init) {
@@ -75,7 +75,7 @@ extension MySQLDefinitionCommands {
       } catch {
         // Only the statement that has brought the table fails for it.
         if self.parent(of: key, in: before) != parent
-          || !["42", "0A"].contains(where: error.sqlState.rawValue.hasPrefix)
+          || ![.syntaxOrAccess, .notSupported].contains(error.errorClass)
         {
           throw error
         }

@@ -119,7 +119,7 @@ package struct AutomaticMirrors {
     // Even if the record's outcome is unknown, that of the statement is not.
     throw SQLError(
       .connectionFailure, "could not undo the automatic mirror of table \"\(session.catalog.name(of: table))\"",
-      detail: failure.sqlState.rawValue.hasPrefix("08") ? "The metadata log cannot be reached." : failure.message,
+      detail: failure.errorClass == .connection ? "The metadata log cannot be reached." : failure.message,
       hint: "The statement has changed no row. Try again once the metadata log has a leader.")
   }
 }

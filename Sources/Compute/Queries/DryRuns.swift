@@ -51,7 +51,7 @@ struct DryRuns {
           }
         }
       } catch {
-        guard case .failed(let cause) = error, cause.sqlState.rawValue.hasPrefix("22") else { throw error }
+        guard case .failed(let cause) = error, cause.errorClass == .data else { throw error }
         return false
       }
       rounds.use { $0.endRound() }

@@ -162,7 +162,7 @@ extension QueryExecution {
         }
       } catch {
         // The statement raises such an error itself, unless it skips the expression, as in a branch of CASE.
-        guard case .failed(let cause) = error, ["21", "22"].contains(where: cause.sqlState.rawValue.hasPrefix) else {
+        guard case .failed(let cause) = error, cause.isCausedByRows else {
           throw error
         }
       }
@@ -371,7 +371,9 @@ extension QueryExecution {
   private func allRows(
     of query: BoundQuery, _ plan: QueryPlan, mayWait: Bool = false, _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowStore {
-    let watched = mayWait || locksGaps ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
+    let watched =
+      mayWait || locksGaps
+      ? session.transaction.map { session.watchForDeadlocks($0.id, scope, givesWay: engine.writer.givesWay) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     return try await store(open(query, plan, scope), plan.columnCount, scope)
   }

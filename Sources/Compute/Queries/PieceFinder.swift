@@ -44,8 +44,10 @@ package struct PieceFinder {
   {
     guard fragments.count > 1, let probe = probes.first(where: \.isUnique) else { return nil }
     try await transactions.takeSnapshot(scope, joins: locks)
+    // InnoDB waits for a transaction that has given a row this key. Its entry cannot be seen yet.
+    let waits = locks && session.transaction?.mayLockGaps == true
     guard reading.canRead(probe.source), let found = try await values(of: [probe.fragments])?.first,
-      found.count == 1 || found.isEmpty && reading.trusts(probe.source), let empty = probe.emptyPieces(found)
+      found.count == 1 || found.isEmpty && !waits && reading.trusts(probe.source), let empty = probe.emptyPieces(found)
     else { return nil }
     let kept = fragments.filter { !$0.uses(anyOf: empty) }
     return kept.count == found.count ? kept : nil

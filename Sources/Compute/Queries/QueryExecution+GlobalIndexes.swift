@@ -55,7 +55,9 @@ extension QueryExecution {
     guard case .merge(let all, let plan) = query,
       let likely = try await PieceFinder(self, scope).likely(among: all, plan.probes, locks: locks)
     else { return nil }
-    let watched = locks ? session.transaction.map { session.watchForDeadlocks($0.id, scope) } : nil
+    let watched =
+      locks
+      ? session.transaction.map { session.watchForDeadlocks($0.id, scope, givesWay: engine.writer.givesWay) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     let rows = try await store(merge(likely, plan, scope), plan.resultColumnCount, scope)
     return likely.isEmpty || rows.rowCount > 0 ? rows : nil

@@ -130,7 +130,7 @@ package struct QueryExecution {
   {
     let request = reader.request
     let locks = !request.fragments[0].rowLocks.isEmpty
-    let watched = locks ? session.watchForDeadlocks(request.transactionID, scope) : nil
+    let watched = locks ? session.watchForDeadlocks(request.transactionID, scope, givesWay: request.givesWay) : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     do throws(AttemptFailure) {
       try await prime(reader)

@@ -41,28 +41,22 @@ package struct PipelinedWrites {
   /// nil: they have been undone.
   package func run(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> WriteOutcome? {
     runner.transactions.beginStatement(isLast: false)
-    guard let transaction = session.transaction else { return nil }
-    let (start, savepoint) = (AttemptStart(session), runner.transactions.setSavepoint(in: transaction))
-    let effects = LastingEffects(session)
-    defer { effects.end() }
-    var outcome: WriteOutcome?
-    do { outcome = try await write(runs, scope) } catch {
-      try scope.check()
-      // Such errors are not about a statement's values, or would come only after another wait.
-      if case .failed(let error) = error, ["08", "40", "55", "57"].contains(where: error.sqlState.rawValue.hasPrefix),
-        !(error.isAboutMovedRow && analyzed.followsMovedRows(in: session.image))
-      {
-        throw error
-      }
-    }
-    if outcome?.affected != runs.count {
-      outcome = nil
-      try await runner.transactions.rollBack(transaction, to: savepoint)
-      try await start.restore()
-      effects.giveBackValues()
-    }
-    transaction.machine.release(savepoint)
-    return outcome
+    guard session.transaction != nil else { return nil }
+    do {
+      return try await runner.transactions.attempt(.givenBack) { () -> WriteOutcome? in
+        do throws(AttemptFailure) {
+          let outcome = try await write(runs, scope)
+          return outcome.affected == runs.count ? outcome : nil
+        } catch {
+          try scope.check()
+          // One by one, such an error would come only after another wait.
+          guard case .failed(let error) = error, error.isCausedByOthers,
+            !(error.isAboutMovedRow && analyzed.followsMovedRows(in: session.image))
+          else { return nil }
+          throw error
+        }
+      }.value
+    } catch { throw error.sqlError }
   }
 
   private func write(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(AttemptFailure) -> WriteOutcome {

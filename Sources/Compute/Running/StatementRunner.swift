@@ -193,74 +193,80 @@ package final class StatementRunner {
       guard let transaction = session.transaction, !transaction.isRepeatableRead,
         case let followsRows = analyzed.followsMovedRows(in: session.image), sharesSnapshot || followsRows
       else { return try await run(analyzed, parameters, scope, options) }
-      return try await repeating(in: transaction, sharesSnapshot: sharesSnapshot, followsRows: followsRows, scope) {
+      let ways = followsRows ? timesToGiveWay(analyzed, in: transaction, scope) : 0
+      return try await repeating(sharesSnapshot: sharesSnapshot, followsRows: followsRows, givingWay: ways, scope) {
         () throws(AttemptFailure) in
         try await run(analyzed, parameters, scope, options)
       }
     }
   }
 
+  /// One row of a split table takes locks on several shards, so writes can deadlock that could not in PostgreSQL. They give way
+  /// instead. That does not help against the locks of earlier statements, and a routine could catch the error.
+  private func timesToGiveWay(
+    _ analyzed: AnalyzedStatement, in transaction: SessionTransaction, _ scope: StatementScope
+  ) -> Int {
+    let image = session.image
+    guard !scope.isNested, !analyzed.dependencies.runsRoutines,
+      analyzed.writes.contains(where: { image.leaves(of: $0.table).contains { image.isSplit($0.id) } }),
+      TriggersOfWrites(analyzed.writes, in: image).isEmpty,
+      TriggersOfWrites(actionsOf: analyzed.writes, in: image).isEmpty
+    else { return 0 }
+    return transaction.shards.written.isEmpty && session.usedAdvisoryLocks == nil ? 100 : 3
+  }
+
   /// Under READ COMMITTED: undoes and repeats the statement if one of its searches could not keep to the snapshot of the others,
-  /// or one of its rows has gone to another piece.
+  /// one of its rows has gone to another piece, or it has given way.
   private func repeating(
-    in transaction: SessionTransaction, sharesSnapshot: Bool, followsRows: Bool, _ scope: StatementScope,
+    sharesSnapshot: Bool, followsRows: Bool, givingWay: Int, _ scope: StatementScope,
     _ body: () async throws(AttemptFailure) -> Outcome
   ) async throws(AttemptFailure) -> Outcome {
-    let (start, savepoint) = (AttemptStart(session), transactions.setSavepoint(in: transaction))
-    defer {
-      transaction.machine.release(savepoint)
-      scope.searchSnapshot = nil
-    }
-    var tries = ConflictTries()
+    defer { scope.searchSnapshot = nil }
+    var (tries, givenWay) = (ConflictTries(), 0)
     while true {
       try await tries.begin(scope)
       if sharesSnapshot {
         scope.searchSnapshot = scope.sharedSnapshot(isNeeded: true)
         scope.searchSnapshot?.snapshot = nil
       }
-      let effects = LastingEffects(session)
-      defer { effects.end() }
-      do { return try await body() } catch {
-        guard case .failed(let failure) = error,
-          sharesSnapshot && failure.cause == .searchLeftSnapshot || followsRows && failure.isAboutMovedRow
-        else { throw error }
+      let givesWay = givenWay < givingWay
+      let isConflict = { (error: SQLError) in
+        sharesSnapshot && error.cause == .searchLeftSnapshot || followsRows && error.isAboutMovedRow
+          || givesWay && scope.hasGivenWay(error)
+      }
+      let tried = try await transactions.attempt(.givenBackOrReported, expecting: isConflict) {
+        try await writer.withRequests(givingWay: givesWay, body)
+      }
+      switch tried {
+      case .kept(let outcome): return outcome
+      case .undone(let error) where error?.sqlState == .deadlockDetected:
+        // Those who have given way together must not come back together.
+        givenWay += 1
+        try? await loopSleep(milliseconds: Int.random(in: 1...10 * min(givenWay, 10)))
+      case .undone: break
       }
       scope.forgetSnapshot()
-      try await failingAsync { () throws(SQLError) in
-        try await transactions.rollBack(transaction, to: savepoint)
-        try await start.restore()
-      }
-      effects.prepareRerun(givesBackValues: true)
     }
   }
 
   /// Undoes the statement if it fails, and runs `WrittenOrder.fallback` instead.
   private func run(
-    _ analyzed: AnalyzedStatement, orElse fallback: AnalyzedStatement, in transaction: SessionTransaction,
+    _ analyzed: AnalyzedStatement, orElse fallback: AnalyzedStatement,
     _ parameters: [StoredValue], _ scope: StatementScope, _ options: Options
   ) async throws(AttemptFailure) -> Outcome {
-    let (start, savepoint) = (AttemptStart(session), transactions.setSavepoint(in: transaction))
-    let effects = LastingEffects(session)
-    defer {
-      effects.end()
-      transaction.machine.release(savepoint)
+    // The order can also cause a trigger's error, a refusal or a lack of work_mem.
+    let first = try await transactions.attempt(
+      .givenBack, expecting: { !$0.isCausedByOthers && $0.errorClass != .system }
+    ) {
+      try await run(analyzed, parameters, scope, options, mayReorder: false)
     }
-    var isDuplicate = false
-    do { return try await run(analyzed, parameters, scope, options, mayReorder: false) } catch {
-      // The order can also cause a trigger's error, a refusal or a lack of work_mem. It does not cause these.
-      guard case .failed(let failure) = error,
-        !["08", "40", "55", "57", "58", "XX"].contains(where: failure.sqlState.rawValue.hasPrefix)
-      else { throw error }
-      isDuplicate = ["23505", "23P01"].contains(failure.sqlState.rawValue)
+    switch first {
+    case .kept(let outcome): return outcome
+    case .undone(let error):
+      let outcome = try await run(fallback, parameters, scope, options)
+      if ![.uniqueViolation, .exclusionViolation].contains(error?.sqlState) { warnOfWrittenOrder() }
+      return outcome
     }
-    try await failingAsync { () throws(SQLError) in
-      try await transactions.rollBack(transaction, to: savepoint)
-      try await start.restore()
-    }
-    effects.giveBackValues()
-    let outcome = try await run(fallback, parameters, scope, options)
-    if !isDuplicate { warnOfWrittenOrder() }
-    return outcome
   }
 
   private func warnOfWrittenOrder() {
@@ -276,8 +282,8 @@ package final class StatementRunner {
     mayReorder: Bool = true
   ) async throws(AttemptFailure) -> Outcome {
     if case .inUse? = analyzed.writtenOrder { warnOfWrittenOrder() }
-    if mayReorder, case .fallback(let other)? = analyzed.writtenOrder, let transaction = session.transaction {
-      return try await run(analyzed, orElse: other, in: transaction, parameters, scope, options)
+    if mayReorder, case .fallback(let other)? = analyzed.writtenOrder, session.transaction != nil {
+      return try await run(analyzed, orElse: other, parameters, scope, options)
     }
     let end = StatementEnd(writes, scope)
     // These do not see the statement's writes even if they fire after it.

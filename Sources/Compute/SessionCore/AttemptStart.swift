@@ -13,6 +13,9 @@ package struct AttemptStart {
   private let warnings: Int
   private let triggerVariables: [ExactText: MySQLValue]
   private let settings: (values: SessionSettings, changes: Int)
+  private let commitProgress: CommitProgress
+  private let unsentKeys: Set<Int64>
+  private let randomSeries: [StoredValue: RandomSeries]
   private let restoreVariables: @LoopActor () -> Void
 
   package init(_ session: SessionState) {
@@ -22,6 +25,9 @@ package struct AttemptStart {
     warnings = session.valueWarnings?.mark ?? 0
     settings = (session.settings, session.settingChanges)
     triggerVariables = session.routines.variables
+    commitProgress = session.commitProgress
+    unsentKeys = session.dialect.generatedKeys?.unsent ?? []
+    randomSeries = session.scope?.randomSeries ?? [:]
     restoreVariables = session.dialect.saveVariables()
   }
 
@@ -33,7 +39,9 @@ package struct AttemptStart {
     }
     session.valueWarnings?.forget(after: warnings)
     session.routines.variables = triggerVariables
-    session.scope?.randomSeries = [:]
+    session.commitProgress = commitProgress
+    session.dialect.generatedKeys?.unsent = unsentKeys
+    session.scope?.randomSeries = randomSeries
     restoreVariables()
     guard session.settingChanges != settings.changes else { return }
     session.settings.restore(settings.values)

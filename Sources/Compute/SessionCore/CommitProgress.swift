@@ -32,7 +32,7 @@ extension SQLError {
 
   /// The client's error if earlier steps of the failed statement have taken effect. It must not invite a blind retry.
   package var afterCommittedSteps: SQLError {
-    guard ["08", "40", "53", "55", "57"].contains(sqlState.rawValue.prefix(2)) else { return self }
+    guard isCausedByOthers || errorClass == .resources else { return self }
     return SQLError(
       .transactionResolutionUnknown, "the statement was interrupted, and a part of it remains: \(message)",
       hint: "Look at what is there before you repeat it.")

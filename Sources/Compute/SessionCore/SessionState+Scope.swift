@@ -99,8 +99,11 @@ extension SessionState {
   }
 
   /// Lets the deadlock detector watch a request, until `DeadlockDetector.end`.
-  package func watchForDeadlocks(_ transaction: [UInt8], _ scope: StatementScope) -> Int {
-    services.deadlocks.begin(transaction, scope.cancellation, afterNanoseconds: statementSettings.deadlockNanoseconds)
+  ///
+  /// - Parameter givesWay: its client will see no error, so it should not wait for `deadlock_timeout` either.
+  package func watchForDeadlocks(_ transaction: [UInt8], _ scope: StatementScope, givesWay: Bool = false) -> Int {
+    let delay = min(statementSettings.deadlockNanoseconds, givesWay ? 50_000_000 : .max)
+    return services.deadlocks.begin(transaction, scope.cancellation, afterNanoseconds: delay)
   }
 
   package func waitForMetadata(_ index: UInt64) async throws(SQLError) {

@@ -111,7 +111,7 @@ package final class StatementScope {
   /// The error to report to the client.
   package func reason(for error: SQLError) -> SQLError {
     var reason = cancellation.reason(for: error)
-    guard hidesRows, reason.sqlState.rawValue.hasPrefix("23") else { return reason }
+    guard hidesRows, reason.errorClass == .constraint else { return reason }
     reason.detail = nil
     return reason.about(nil)
   }

@@ -14,6 +14,9 @@ package enum AttemptFailure: Error {
   package init(_ error: any Error) {
     self = error as? AttemptFailure ?? .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
   }
+
+  /// For a caller that makes no further attempt.
+  package var sqlError: SQLError { if case .failed(let error) = self { error } else { .movedMidway } }
 }
 
 extension SQLError {
@@ -48,5 +51,5 @@ extension SQLError {
     hint: "Retry the transaction.")
 
   /// Whether a statement that read a snapshot may succeed with a new one.
-  package var losesSnapshot: Bool { sqlState == .serializationFailure || sqlState.rawValue == "72000" }
+  package var losesSnapshot: Bool { sqlState == .serializationFailure || sqlState == .snapshotTooOld }
 }

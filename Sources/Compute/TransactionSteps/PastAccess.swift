@@ -106,7 +106,7 @@ final class PastAccess {
     guard past.relation(id) != nil else {
       guard let table = present.tables[id] else { return }
       throw SQLError(
-        SQLState(rawValue: "72000"), "snapshot too old", detail: "Table \(table.name) was created after that moment.")
+        .snapshotTooOld, "snapshot too old", detail: "Table \(table.name) was created after that moment.")
     }
     guard past.privileges(of: role, on: id).contains(access.privileges) || access.isMetByColumns(for: role, past) else {
       throw denial(id)

@@ -65,7 +65,7 @@ extension ExplainCommand {
       do throws(AttemptFailure) { steps = try await read(explained, scope) } catch let failure {
         // The rest of the plan is known without the shard.
         guard case .failed(let error) = failure,
-          error.sqlState.rawValue.hasPrefix("08") || error.sqlState == .cannotConnectNow
+          error.errorClass == .connection || error.sqlState == .cannotConnectNow
         else { throw failure }
         session.report(
           .warning(.warning, "shard \(fragment.shardID) did not tell how it finds rows", detail: error.message))

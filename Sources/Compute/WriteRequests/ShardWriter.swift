@@ -52,45 +52,40 @@ package final class ShardWriter {
   package func ifRowsAreFree<Value>(
     after prepare: () async throws(AttemptFailure) -> Void = {}, _ body: () async throws(AttemptFailure) -> Value
   ) async throws(AttemptFailure) -> Value? {
-    guard let transaction = session.transaction else { return try await body() }
-    let (savepoint, progress) = (transactions.setSavepoint(in: transaction), session.commitProgress)
-    defer { transaction.machine.release(savepoint) }
-    try await prepare()
-    do { return try await withoutWaiting(body) } catch {
-      guard case .failed(let failure) = error, failure.sqlState == .lockNotAvailable else { throw error }
-    }
-    session.commitProgress = progress
-    try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
-    return nil
+    guard session.transaction != nil else { return try await body() }
+    var isPrepared = false
+    return try await transactions.attempt(expecting: { isPrepared && $0.sqlState == .lockNotAvailable }) {
+      () -> Value? in
+      try await prepare()
+      isPrepared = true
+      return .some(try await withoutWaiting(body))
+    }.value
   }
 
   /// Runs a body that may wait. If that could cause a deadlock, undoes its requests and returns nil. It must call no routine that writes.
   package func givingWay<Value>(_ scope: StatementScope, _ body: () async throws(AttemptFailure) -> Value)
     async throws(AttemptFailure) -> Value?
   {
-    guard let transaction = session.transaction else { return try await body() }
-    let savepoint = transactions.setSavepoint(in: transaction)
-    defer { transaction.machine.release(savepoint) }
-    let former = exchange(&givesWay, with: true)
+    guard session.transaction != nil else { return try await body() }
+    return try await transactions.attempt(expecting: scope.hasGivenWay) { () -> Value? in
+      .some(try await withRequests(givingWay: true, body))
+    }.value
+  }
+
+  /// Sets `givesWay` for the body. The caller must undo the body if it has given way.
+  package func withRequests<Value>(givingWay: Bool, _ body: () async throws(AttemptFailure) -> Value)
+    async throws(AttemptFailure) -> Value
+  {
+    let former = exchange(&givesWay, with: givingWay || givesWay)
     defer { givesWay = former }
-    do { return try await body() } catch {
-      guard case .failed(let failure) = error, failure.sqlState == .deadlockDetected, scope.cancellation.failure == nil
-      else { throw error }
-    }
-    try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
-    return nil
+    return try await body()
   }
 
   /// Runs a part of a statement only to wait for the locks in its way, and undoes it.
   package func awaitLocks(of part: () async throws(AttemptFailure) -> Void) async throws(AttemptFailure) {
-    guard let transaction = session.transaction else { return }
-    let savepoint = transactions.setSavepoint(in: transaction)
-    defer { transaction.machine.release(savepoint) }
-    do { try await part() } catch {
-      // Another part of the statement may free the value.
-      guard case .failed(let failure) = error, failure.sqlState == .uniqueViolation else { throw error }
-    }
-    try await failingAsync { () throws(SQLError) in try await transactions.rollBack(transaction, to: savepoint) }
+    guard session.transaction != nil else { return }
+    // Another part of the statement may free the value.
+    try await transactions.rehearse(expecting: { $0.sqlState == .uniqueViolation }) { try await part() }
   }
 
   /// Runs a body that locks rows, and names their keys. If another transaction has checked one at the copy of an automatic mirror,
@@ -98,20 +93,18 @@ package final class ShardWriter {
   package func awaitingMirrorKeys<Value>(
     isNoWait: Bool = false, _ scope: StatementScope, _ body: () async throws(AttemptFailure) -> (Value, [MirrorKeys])
   ) async throws(AttemptFailure) -> Value {
-    guard let transaction = session.transaction else { return try await body().0 }
-    let (mirrors, start, progress) = (AutomaticMirrors(session), AttemptStart(session), session.commitProgress)
+    guard session.transaction != nil else { return try await body().0 }
+    let mirrors = AutomaticMirrors(session)
     while true {
-      let savepoint = transactions.setSavepoint(in: transaction)
-      defer { transaction.machine.release(savepoint) }
-      let (value, keys) = try await body()
-      do throws(SQLError) {
-        guard try await mirrors.areHeld(keys) else { return value }
-        session.commitProgress = progress
-        try await transactions.rollBack(transaction, to: savepoint)
-        try await start.restore()
-        try await mirrors.wait(for: keys, isNoWait: isNoWait)
-        scope.forgetSnapshot()
-      } catch { throw .failed(error) }
+      var held: [MirrorKeys] = []
+      let tried = try await transactions.attempt { () -> Value? in
+        let (value, keys) = try await body()
+        held = keys
+        return try await mirrors.areHeld(keys) ? nil : .some(value)
+      }
+      if case .kept(let value) = tried { return value }
+      do { try await mirrors.wait(for: held, isNoWait: isNoWait) } catch { throw .failed(error) }
+      scope.forgetSnapshot()
     }
   }
 
@@ -181,5 +174,12 @@ package final class ShardWriter {
       let name = locks.relations.first?.name ?? ""
       throw .failed(SQLError(.lockNotAvailable, "could not obtain lock on row in relation \"\(name)\""))
     }
+  }
+}
+
+extension StatementScope {
+  /// For an error of requests that give way. The deadlock detector stops the whole statement instead.
+  package func hasGivenWay(_ error: SQLError) -> Bool {
+    error.sqlState == .deadlockDetected && cancellation.failure == nil
   }
 }

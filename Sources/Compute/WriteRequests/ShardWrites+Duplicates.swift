@@ -11,16 +11,14 @@ import ShardClient
 // key, whichever tablet answers first.
 extension ShardWrites {
   /// Writes all batches at once. After a violation, it repeats them one index at a time.
-  func writeInKeyOrder(_ batches: [EntryBatch], _ transaction: SessionTransaction) async throws(AttemptFailure) {
+  func writeInKeyOrder(_ batches: [EntryBatch]) async throws(AttemptFailure) {
     guard batches.count(where: \.inserts) > 1 else { return try await write(batches) }
-    let savepoint = writer.transactions.setSavepoint(in: transaction)
-    defer { transaction.machine.release(savepoint) }
-    do { return try await write(batches) } catch {
-      guard let violated = violatedKey(error, of: batches[0].index), violated.constraint != .primaryKey else {
-        throw error
-      }
+    let mayHideEarlierKey = { (error: SQLError) in
+      violatedKey(.failed(error), of: batches[0].index).map { $0.constraint != .primaryKey } == true
     }
-    try await failingAsync { () throws(SQLError) in try await writer.transactions.rollBack(transaction, to: savepoint) }
+    if case .kept = try await writer.transactions.attempt(expecting: mayHideEarlierKey, { try await write(batches) }) {
+      return
+    }
     for batch in batches.sorted(by: { $0.index.index.isChecked(before: $1.index.index) }) { try await write([batch]) }
   }
 
@@ -38,10 +36,7 @@ extension ShardWrites {
         EntryBatch(global, entries, inserts: true, ignoresSnapshot: !transaction.snapshotHasEntries(of: global)))
     }
     guard !batches.isEmpty else { return }
-    let savepoint = writer.transactions.setSavepoint(in: transaction)
-    defer { transaction.machine.release(savepoint) }
-    try await writeInKeyOrder(batches, transaction)
-    try await failingAsync { () throws(SQLError) in try await writer.transactions.rollBack(transaction, to: savepoint) }
+    try await writer.transactions.rehearse { try await writeInKeyOrder(batches) }
   }
 
   /// Among the indexes of the global index's table.

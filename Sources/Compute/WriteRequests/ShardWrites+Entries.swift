@@ -33,7 +33,9 @@ extension ShardWrites {
     isFirst: Bool
   ) async throws(AttemptFailure) {
     if try await insertBesideEntries(given, transaction, &outcome, mayCommit: mayCommit && isFirst) { return }
-    var (fragments, reports) = (given, [ReportedChanges]())
+    // As in PostgreSQL, an INSERT that waits for a unique value has not locked the rows that it refers to.
+    let isInsert = given.contains(where: \.isInsert)
+    var (fragments, reports) = (given.filter { !isInsert || !$0.isLookup }, [ReportedChanges]())
     for place in fragments.indices {
       guard let layout = fragments[place].affectedEntries else { continue }
       let known = reports.last { $0.layout == layout }
@@ -57,6 +59,7 @@ extension ShardWrites {
       let changes = report.rows
       try await follow(changes, report.layout, sliceRows: areRuns ? changes.rowCount : changes.sliceRows, transaction)
     }
+    if fragments.count < given.count { try await transmit(given.filter(\.isLookup), &outcome, isFirst: false) }
   }
 
   /// Deletes all old entries before it inserts a new one, because a unique value may pass from one row to another.
@@ -76,8 +79,7 @@ extension ShardWrites {
         }
         // A request has one snapshot for all its fragments.
         for ignores in [false, true] {
-          try await writeInKeyOrder(
-            batches.filter { $0.ignoresSnapshot == ignores && !$0.entries.isEmpty }, transaction)
+          try await writeInKeyOrder(batches.filter { $0.ignoresSnapshot == ignores && !$0.entries.isEmpty })
         }
       }
     }

@@ -66,7 +66,7 @@ package struct ShardWrites {
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
     let isSideBySide = queues.count > 1 && (isTrial || canGoSideBySide(fragments, outcome, transaction))
     let early =
-      mayCommit && isFirst && !writer.givesWay && writer.transactions.owesNothing(transaction)
+      mayCommit && isFirst && writer.transactions.owesNothing(transaction)
       ? transaction.machine.earlyCommit(shardCount: queues.count) : nil
     // A shard that has nothing to prepare would unlock the search before the others have run it.
     if early == .twoPhases, isSideBySide, !fragments[0].locksSearch,
@@ -197,7 +197,7 @@ package struct ShardWrites {
       fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
-    (request.parameters, request.givesWay) = (chunk.parameters, writer.givesWay)
+    (request.parameters, request.givesWay) = (chunk.parameters, writer.givesWay && !commits)
     // As in InnoDB, the rows that keep out those of INSERT IGNORE stay until the transaction ends.
     if !commits, session.dialect.writesNewestRows, transaction.mayLockReads, transaction.machine.state != .single {
       for place in chunk.fragments.indices where chunk.fragments[place].kind == .insertOrSkip {
@@ -241,7 +241,7 @@ package struct ShardWrites {
     // session has advisory locks.
     let watched =
       request.commits && session.usedAdvisoryLocks == nil
-      ? nil : session.watchForDeadlocks(request.transactionID, scope)
+      ? nil : session.watchForDeadlocks(request.transactionID, scope, givesWay: request.givesWay)
     defer { if let watched { session.services.deadlocks.end(watched) } }
     var finished = 0
     do {

@@ -73,11 +73,20 @@ extension RowwiseWrite {
     event == .insert ? plan.insertion?.checks : plan.changes[step == nil ? event : .update]?.checks
   }
 
+  /// The foreign keys whose values an update has left as they were. InnoDB still checks them if the row's key has changed.
+  func keptReferences(from old: [StoredValue]?, to new: [StoredValue]?) -> [ObjectID] {
+    guard let old, let new, plan.changes[.update]?.checks?.referencing.isEmpty == false else { return [] }
+    let rowKey = session.dialect.writesNewestRows ? session.image.rowKey(of: plan.table.id)?.keyColumns ?? [] : []
+    return session.image.foreignKeys(of: plan.table.id).map(\.key).filter { key in
+      (key.columns + rowKey).allSatisfy { old[$0 - 1] == new[$0 - 1] }
+    }.map(\.id)
+  }
+
   /// What one entry of `after` means for foreign keys.
   func keys(of row: AfterRows.Row) -> CheckedKeys? {
     guard let checks = checks(of: row.event, row.step), let written = row.new ?? row.old else { return nil }
     var keys = CheckedKeys(checks)
-    keys.add(checks.values(of: written, old: row.old ?? written)[...])
+    keys.add(checks.values(of: written, old: row.old ?? written)[...], kept: keptReferences(from: row.old, to: row.new))
     return row.step == nil || row.step == .arrival ? keys : keys.onlyChanges(deleted: row.step == .departure)
   }
 

@@ -34,14 +34,6 @@ extension RowwiseWrite {
     try await finishKeys()
   }
 
-  /// An orphan must not be skipped for a reference that it keeps. InnoDB checks that again only if the primary key changes.
-  func keptReferences(of change: Change) -> [ObjectID] {
-    let rowKey = session.image.rowKey(of: plan.table.id)?.keyColumns ?? []
-    return plan.table.foreignKeys.filter { key in
-      (key.columns + rowKey).allSatisfy { change.old?[$0 - 1] == change.new?[$0 - 1] }
-    }.map(\.id)
-  }
-
   /// InnoDB keeps a row that refers to itself.
   private func refuseOwnReference(_ row: [StoredValue]) throws(SQLError) {
     for key in ownKeys where [.noAction, .restrict].contains(key.options.onDelete) {
@@ -56,24 +48,20 @@ extension RowwiseWrite {
 
   /// Writes one row, or several that stay in their tablets. nil: IGNORE has undone that, and has warned if it was one row.
   func attempt(_ given: [Change]) async throws -> [Change]? {
-    guard plan.skipping != nil, let transaction = session.transaction else { return try await write(given) }
-    let before = (offered: outcome.offered, unsent: session.dialect.generatedKeys?.unsent ?? [])
-    let savepoint = writes.transactions.setSavepoint(in: transaction)
-    defer { transaction.machine.release(savepoint) }
-    do {
+    guard plan.skipping != nil, session.transaction != nil else { return try await write(given) }
+    let offered = outcome.offered
+    let written = try await writes.transactions.attempt(expecting: { isIgnored($0, given[0].event) }) {
+      () -> [Change]? in
       var changes = given
       try setDestinations(of: &changes)
       return try await changes[0].destination == nil ? write(changes) : move(changes)
-    } catch {
-      guard case .failed(let cause) = AttemptFailure(error), isIgnored(cause, given[0].event) else { throw error }
-      try await writes.transactions.rollBack(transaction, to: savepoint)
-      (keys, outcome.offered) = ([:], before.offered)
-      session.dialect.generatedKeys?.unsent = before.unsent
-      guard given.count == 1 else { return nil }
-      session.valueWarnings?.add(cause)
-      if countsAsFound(cause, given[0].event) { outcome.affected += Int(plan.counting?.unchanged ?? 1) }
-      return nil
     }
+    guard case .undone(let cause?) = written else { return written.value }
+    (keys, outcome.offered) = ([:], offered)
+    guard given.count == 1 else { return nil }
+    session.valueWarnings?.add(cause)
+    if countsAsFound(cause, given[0].event) { outcome.affected += Int(plan.counting?.unchanged ?? 1) }
+    return nil
   }
 
   private func isIgnored(_ error: SQLError, _ event: Trigger.Kind) -> Bool {

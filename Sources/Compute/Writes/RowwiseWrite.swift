@@ -227,7 +227,7 @@ package final class RowwiseWrite {
     do { try await run() } catch {
       (outcome, keys) = (WriteOutcome(returning: outcome.rows?.columnCount ?? 0, session), [:])
       let failure = AttemptFailure(error)
-      guard case .failed(let cause) = failure, ["22", "23", "27"].contains(where: cause.sqlState.rawValue.hasPrefix)
+      guard case .failed(let cause) = failure, cause.isCausedByRows
       else { throw failure }
       return false
     }
@@ -265,27 +265,18 @@ package final class RowwiseWrite {
 
   /// If no row meets a conflict, nobody can tell that they were inserted together. false: nothing was done.
   private func insertIfAllAreNew(_ changes: [Change]) async throws -> Bool {
-    guard let transaction = session.transaction else { return false }
-    let before = (keys: keys, offered: outcome.offered, unsent: session.dialect.generatedKeys?.unsent ?? [])
-    let savepoint = writes.transactions.setSavepoint(in: transaction)
-    var inserted: [Change] = []
-    do { inserted = try await write(admit(changes)) } catch {
-      // The update of an earlier row may take away what this one has met.
-      guard case .failed(let cause) = AttemptFailure(error),
-        ["23", "44"].contains(where: cause.sqlState.rawValue.hasPrefix)
-      else {
-        throw error
-      }
+    guard session.transaction != nil else { return false }
+    let before = (keys, outcome.offered)
+    // The update of an earlier row may take away what this one has met.
+    let tried = try await writes.transactions.attempt(expecting: {
+      [.constraint, .checkOption].contains($0.errorClass)
+    }) {
+      () -> [Change]? in
+      let inserted = try await write(admit(changes))
+      return inserted.count == changes.count ? inserted : nil
     }
-    let areNew = inserted.count == changes.count
-    if !areNew {
-      try await writes.transactions.rollBack(transaction, to: savepoint)
-      (keys, outcome.offered) = (before.keys, before.offered)
-      session.dialect.generatedKeys?.unsent = before.unsent
-    }
-    transaction.machine.release(savepoint)
-    if areNew { try await record(inserted) }
-    return areNew
+    if let inserted = tried.value { try await record(inserted) } else { (keys, outcome.offered) = before }
+    return tried.value != nil
   }
 
   // MARK: The way of a row
@@ -431,8 +422,7 @@ package final class RowwiseWrite {
   func noteKeys(of change: Change) {
     guard let checks = plan.changes[change.event]?.checks, let old = change.old else { return }
     let values = checks.values(of: change.new ?? old, old: old, indexValues: change.indexValues)
-    keys[change.event, default: CheckedKeys(checks)].add(
-      values[...], kept: plan.skipping == nil ? [] : keptReferences(of: change))
+    keys[change.event, default: CheckedKeys(checks)].add(values[...], kept: keptReferences(from: old, to: change.new))
     noteNewReferences(of: change)
   }
 

@@ -59,6 +59,11 @@ struct SessionKeyAccess: KeyAccess {
     try await writes.transactions.onNewestRows { () throws(SQLError) in try await rows(of: query) }
   }
 
+  func rowsOfOneMoment(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]] {
+    guard let transaction = session.transaction else { return try await rows(of: query) }
+    return try await transaction.reading(newest: false) { () throws(SQLError) in try await rows(of: query) }
+  }
+
   func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]? {
     guard let global = GlobalIndexes(image).of(index: index), let source = EntrySource(global, image) else {
       return nil

@@ -70,31 +70,26 @@ struct SpeculativeInsert {
 
   /// - Parameter body: returns nil if it has sent nothing.
   private func attempt(isRepeated: Bool, _ body: () async throws -> WriteOutcome?) async throws -> WriteOutcome? {
-    guard let transaction = session.transaction else { return try await body() }
-    let (savepoint, unsent) = (writes.transactions.setSavepoint(in: transaction), session.dialect.generatedKeys?.unsent)
-    defer { transaction.machine.release(savepoint) }
-    var (hasSent, failure) = (true, AttemptFailure?.none)
-    do {
-      if var sent = try await body() {
+    guard session.transaction != nil else { return try await body() }
+    var failure: AttemptFailure?
+    let tried = try await writes.transactions.attempt { () -> WriteOutcome? in
+      do {
+        guard var sent = try await body() else { return nil }
         guard var keys = sent.keys.take() else { return sent }
-        if try await checks.confirm(&keys, plan) {
-          sent.keys = keys
-          return sent
+        guard try await checks.confirm(&keys, plan) else { return nil }
+        sent.keys = keys
+        return sent
+      } catch {
+        if case .failed(let cause) = AttemptFailure(error) {
+          try checkCanRetry(after: cause, isRepeated: isRepeated)
+        } else {
+          failure = AttemptFailure(error)
         }
-      } else {
-        hasSent = false
-      }
-    } catch {
-      if case .failed(let cause) = AttemptFailure(error) {
-        try checkCanRetry(after: cause, isRepeated: isRepeated)
-      } else {
-        failure = AttemptFailure(error)
+        return nil
       }
     }
-    if hasSent { try await writes.transactions.rollBack(transaction, to: savepoint) }
-    session.dialect.generatedKeys?.unsent = unsent ?? []
     if let failure { throw failure }
-    return nil
+    return tried.value
   }
 
   private func checkCanRetry(after error: SQLError, isRepeated: Bool) throws(SQLError) {

@@ -178,22 +178,17 @@ extension WriteExecution {
   ///
   /// - Returns: the outcome of a replay that has done the whole write.
   func begin(_ writes: [RowwiseWrite], orReplay replay: () async throws -> WriteOutcome) async throws -> WriteOutcome? {
-    let (transaction, start, effects) = (session.transaction, AttemptStart(session), LastingEffects(session))
-    defer { effects.end() }
-    let savepoint = transaction.map { transactions.setSavepoint(in: $0) }
-    defer { if let savepoint { transaction?.machine.release(savepoint) } }
-    do { for write in writes { try await write.begin() } } catch {
-      guard writes[0].begunCount == 0, case .failed(let cause) = AttemptFailure(error),
-        ["21", "22", "23", "45", "M"].contains(where: cause.sqlState.rawValue.hasPrefix)
-      else { throw error }
-      if let transaction, let savepoint { try await transactions.rollBack(transaction, to: savepoint) }
-      try await start.restore()
-      effects.giveBackValues()
-      let outcome = try await replay()
-      guard writes[0].plan.replayMaySucceed else { throw error }
-      return outcome
+    let begun = try await transactions.attempt(
+      .givenBack, expecting: { writes[0].begunCount == 0 && $0.isCausedByRows }
+    ) {
+      () -> Bool? in
+      for write in writes { try await write.begin() }
+      return true
     }
-    return nil
+    guard case .undone(let error?) = begun else { return nil }
+    let outcome = try await replay()
+    guard writes[0].plan.replayMaySucceed else { throw error }
+    return outcome
   }
 
   /// The highest value of an integer column, whatever the role may read; 0 without rows.
@@ -248,18 +243,14 @@ extension InsertPlan.AutoIncrement {
 extension RowwiseWrite {
   /// Writes a batch of an UPDATE. As in MySQL, the rows before one that violates a constraint still advance AUTO_INCREMENT.
   func countingEarlierRows(of changes: [Change], _ write: ([Change]) async throws -> Void) async throws {
-    guard plan.search?.counter != nil, changes.count > 1, let transaction = session.transaction else {
+    guard plan.search?.counter != nil, changes.count > 1, session.transaction != nil else {
       return try await write(changes)
     }
-    let savepoint = writes.transactions.setSavepoint(in: transaction)
-    defer { transaction.machine.release(savepoint) }
-    do { try await write(changes) } catch {
-      guard case .failed(let cause) = AttemptFailure(error), cause.sqlState.rawValue.hasPrefix("23") else {
-        throw error
-      }
-      try await writes.transactions.rollBack(transaction, to: savepoint)
-      for change in changes { try await write([change]) }
-      throw error
+    let all = try await writes.transactions.attempt(expecting: { $0.errorClass == .constraint }) {
+      try await write(changes)
     }
+    guard case .undone(let error?) = all else { return }
+    for change in changes { try await write([change]) }
+    throw error
   }
 }

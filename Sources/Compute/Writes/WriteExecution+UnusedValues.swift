@@ -60,7 +60,7 @@ extension WriteExecution {
   {
     do { return try await completed(rows) } catch {
       guard let automatic, automatic.replacesNull, rows.count > 1,
-        ["22", "23", "M"].contains(where: error.sqlState.rawValue.hasPrefix)
+        error.isCausedByRows
       else { throw error }
       var earlier: [[StoredValue]] = []
       for row in rows {
@@ -100,7 +100,7 @@ extension WriteExecution {
     _ write: ([[StoredValue]]) async throws -> [StoredValue]
   ) async throws {
     guard let automatic, automatic.reuse == .byComputeNode, let used = reservations[automatic.sequence]?.highestUsed,
-      let keys = session.dialect.generatedKeys, let transaction = session.transaction
+      let keys = session.dialect.generatedKeys, session.transaction != nil
     else { return _ = try await write(given) }
     var (rows, others) = (given, keys.unsent)
     let open = rows.indices.filter { place in
@@ -115,15 +115,14 @@ extension WriteExecution {
       return Set(try await write(rows))
     }
     guard open.count > 1 else { return _ = try await writeNumbered(open) }
-    let (savepoint, start) = (transactions.setSavepoint(in: transaction), AttemptStart(session))
-    defer { transaction.machine.release(savepoint) }
-    let written = try await writeNumbered(open)
-    let isWritten = { (place: Int) in written.contains(rows[place][automatic.column]) }
-    let order = open.filter(isWritten) + open.filter { !isWritten($0) }
-    guard order != open else { return }
-    try await transactions.rollBack(transaction, to: savepoint)
-    try await start.restore()
-    _ = try await writeNumbered(order)
+    var order = open
+    let first = try await transactions.attempt { () -> Bool? in
+      let written = try await writeNumbered(open)
+      let isWritten = { (place: Int) in written.contains(rows[place][automatic.column]) }
+      order = open.filter(isWritten) + open.filter { !isWritten($0) }
+      return order == open ? true : nil
+    }
+    if case .undone = first { _ = try await writeNumbered(order) }
   }
 }
 

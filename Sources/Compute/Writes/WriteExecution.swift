@@ -64,38 +64,63 @@ package final class WriteExecution {
     if analyzed.stepwise != nil || analyzed.numbersRowsOnComputeNode {
       plan = try await failingAsync { () throws(SQLError) in try await choose(usual, of: analyzed) }
     }
-    var outcome = WriteOutcome(returning: analyzed.columns.count, checks: plan.checks, session)
-    switch plan {
-    case .insert(let insert): try await self.insert(insert, parameters, &outcome, end, mayCommit: mayCommit)
-    case .rowwise(let rowwise): outcome = try await write(rowwise, parameters, analyzed.columns.count, end)
-    case .modify(let modify):
-      do throws(AttemptFailure) {
-        if modify.checks?.referenced.isEmpty == false, try await writer.undoMirror(of: modify.relation) {
-          outcome = try await writer.awaitingMirrorKeys(end.scope) { () throws(AttemptFailure) in
-            var tried = WriteOutcome(returning: analyzed.columns.count, checks: modify.checks, session)
-            try await write(modify, parameters, &tried, end.scope, mayCommit: false)
-            return (tried, tried.uncheckedKeys?.mirrorKeys(in: session.image) ?? [])
-          }
-        } else {
-          try await write(modify, parameters, &outcome, end.scope, mayCommit: mayCommit)
-        }
-      } catch {
-        guard case (let states, .rowwise(let fallback))? = modify.fallback, case .failed(let failure) = error,
-          states.contains(failure.sqlState)
-        else { throw error }
-        // The shard has undone the statement, which wrote a single tablet.
-        outcome = try await write(fallback, parameters, analyzed.columns.count, end)
-      }
-      if let (sequence, value) = modify.counter, outcome.affected > 0 {
-        // The write may have committed, so it must not fail now. An INSERT detects a counter that is behind.
-        try? await advance(sequence, past: expressions.evaluate([value.bound(parameters)])[0].integerValue ?? 0)
-      }
+    let outcome = try await write(plan, parameters, analyzed.columns.count, end, mayCommit: mayCommit)
+    if case .modify(let modify) = plan, let (sequence, value) = modify.counter, outcome.affected > 0 {
+      // The write may have committed, so it must not fail now. An INSERT detects a counter that is behind.
+      try? await advance(sequence, past: expressions.evaluate([value.bound(parameters)])[0].integerValue ?? 0)
     }
     if !mayCommit, !session.sequences.keptCounters.isEmpty {
       try await failingAsync { () throws(SQLError) in try await keepUpdatedCounters(of: analyzed) }
     }
     finish(outcome, before: end)
     return outcome
+  }
+
+  private func write(
+    _ plan: WritePlan, _ parameters: [StoredValue], _ columnCount: Int, _ end: StatementEnd, mayCommit: Bool
+  ) async throws(AttemptFailure) -> WriteOutcome {
+    switch plan {
+    case .insert(let insert):
+      var outcome = WriteOutcome(returning: columnCount, checks: plan.checks, session)
+      try await self.insert(insert, parameters, &outcome, end, mayCommit: mayCommit)
+      return outcome
+    case .rowwise(let rowwise): return try await write(rowwise, parameters, columnCount, end)
+    case .modify(let modify):
+      guard let (states, fallback) = modify.fallback else {
+        return try await change(modify, parameters, columnCount, end.scope, mayCommit: mayCommit)
+      }
+      if modify.relation.tablets.count > 1 {
+        let tried = try await transactions.attempt(expecting: { states.contains($0.sqlState) }) {
+          try await change(modify, parameters, columnCount, end.scope, mayCommit: false)
+        }
+        if let outcome = tried.value { return outcome }
+      } else {
+        let start = AttemptStart(session)
+        do { return try await change(modify, parameters, columnCount, end.scope, mayCommit: mayCommit) } catch {
+          guard case .failed(let failure) = error, states.contains(failure.sqlState) else { throw error }
+        }
+        // The shard has undone the statement, which saves the request of a rollback.
+        try await failingAsync(start.restore)
+      }
+      return try await write(fallback, parameters, columnCount, end, mayCommit: mayCommit)
+    }
+  }
+
+  private func change(
+    _ plan: ModifyPlan, _ parameters: [StoredValue], _ columnCount: Int, _ scope: StatementScope, mayCommit: Bool
+  ) async throws(AttemptFailure) -> WriteOutcome {
+    func run(mayCommit: Bool) async throws(AttemptFailure) -> WriteOutcome {
+      var outcome = WriteOutcome(returning: columnCount, checks: plan.checks, session)
+      try await write(plan, parameters, &outcome, scope, mayCommit: mayCommit)
+      return outcome
+    }
+    guard plan.checks?.referenced.isEmpty == false, try await writer.undoMirror(of: plan.relation) else {
+      return try await run(mayCommit: mayCommit)
+    }
+    return try await writer.awaitingMirrorKeys(scope) { () throws(AttemptFailure) in
+      let outcome = try await run(mayCommit: false)
+      return (outcome, outcome.uncheckedKeys?.mirrorKeys(in: session.image) ?? [])
+    }
   }
 
   /// The stepwise plan if the statement's functions or triggers could tell the difference.

@@ -23,7 +23,7 @@ package struct AppendAttempts: Sendable {
     switch error {
     case .rejected(let rejection):
       // The log keeps no refusals, so it would decide a late attempt afresh.
-      mayArriveLater || rejection.sqlState.rawValue == "08007" ? .outcomeUnknown(error.description) : error
+      mayArriveLater || rejection.sqlState == .transactionResolutionUnknown ? .outcomeUnknown(error.description) : error
     case .malformed, .outdated: .outcomeUnknown(error.description)
     case .unavailable(let reason): mayBeRecorded ? .outcomeUnknown(reason) : error
     default: mayBeRecorded ? .outcomeUnknown(error.description) : error

@@ -214,8 +214,8 @@ package final class GroupOperator {
         _ = try await client.change(
           changes, at: membership.configurationIndex, timeoutMilliseconds: max(1, min(10_000, remainingMilliseconds)))
       } catch {
-        // 40001, 55006: the group is being changed by others, or its leadership is moving; check again.
-        if case .rejected(let rejection) = error, !["40001", "55006"].contains(rejection.sqlState.rawValue) {
+        // The group is being changed by others, or its leadership is moving; check again.
+        if case .rejected(let rejection) = error, ![.serializationFailure, .objectInUse].contains(rejection.sqlState) {
           throw GroupFailure(description: Self.text(rejection))
         }
         if case .refused = error { throw GroupFailure(description: error.description) }

@@ -63,7 +63,7 @@ extension MetadataClient {
       for case .transaction(.decided(id, let outcome, _)) in result.events { return (outcome, result.index) }
       throw MetadataError.malformed("a response without the requested decision")
     } catch {
-      if case .rejected(let rejection) = error, rejection.sqlState.rawValue == "08007" { return nil }
+      if case .rejected(let rejection) = error, rejection.sqlState == .transactionResolutionUnknown { return nil }
       throw error
     }
   }

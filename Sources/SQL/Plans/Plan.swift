@@ -483,7 +483,8 @@ package struct ModifyPlan: Sendable {
   /// The condition fixes the whole primary key, so it matches at most one row.
   package var isKeyed: Bool
   package var checks: ReferenceChecks?
-  /// What to run after one of these errors: an UPDATE gives a row the key of another one that it changes later, or keeps `xmin`.
+  /// What to run after one of these errors: an UPDATE gives a row the key of another one that it changes later, keeps `xmin`, or
+  /// changes a reference.
   package var fallback: (states: [SQLState], plan: WritePlan)?
   /// The value that MySQL's UPDATE assigns to the AUTO_INCREMENT column. The counter must pass it.
   package var counter: (sequence: ObjectID, value: PlanParameter)?

@@ -91,6 +91,13 @@ package struct ReferenceChecks: Sendable {
 
   package init(tableID: ObjectID) { self.tableID = tableID }
 
+  /// nil if nothing else is to be checked.
+  package var withoutReferencing: ReferenceChecks? {
+    var rest = self
+    rest.referencing = []
+    return distinct.isEmpty && referenced.isEmpty && postponed.isEmpty ? nil : rest
+  }
+
   /// The number of returned values.
   package var columnCount: Int { written.count + former.count }
 
@@ -101,6 +108,11 @@ package struct ReferenceChecks: Sendable {
   {
     written.map { $0 < row.count ? row[$0] : indexValues[$0] ?? .null } + former.map { old[$0] }
   }
+}
+
+extension SQLState {
+  /// An UPDATE that checks no references would change one: see `ModifyPlan.fallback`. Clients never see it.
+  package static let changedReference = SQLState(rawValue: "23K10")
 }
 
 extension WritePlan {

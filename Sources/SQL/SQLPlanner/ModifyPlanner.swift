@@ -80,7 +80,28 @@ struct ModifyPlanner {
       plan.fallback = ([.unchangedRow] + (shiftsKeys ? [.uniqueViolation] : []), .rowwise(try rowwise()))
     }
     if plan.relation.tablets.count > 1, !givesKey { plan.lockOrder = try lockOrder() }
-    return .modify(plan)
+    return .modify(try keepingReferences(orElse: plan))
+  }
+
+  /// An ORM assigns all columns, but a reference that stays must neither be checked nor lock its parent. Tablets return no former
+  /// values, so a first try checks nothing and fails if a reference changes.
+  private func keepingReferences(orElse checking: ModifyPlan) throws(SQLError) -> ModifyPlan {
+    let keys = checking.checks?.referencing.map(\.reference.key) ?? []
+    let kept = Set(keys.flatMap(\.columns).map { $0 - 1 })
+    // SQLite takes 0 and -0 for the same.
+    guard !keys.isEmpty, !analyzer.dependencies.runsRoutines,
+      !kept.contains(where: {
+        [SQLType.float4.oid, SQLType.float8.oid].contains(table.columns[$0].type.withoutDomain.oid)
+      }),
+      !(Array(assigned.values) + [condition].compactMap(\.self) + rows.returning.values).contains(where: \.isVolatile),
+      var plan = try direct(keeping: kept)
+    else { return checking }
+    plan.fallback = checking.fallback ?? ([], .modify(checking))
+    plan.fallback?.states.append(.changedReference)
+    // Only a rowwise write can tell which of a row's references have changed.
+    if givesKey, keys.count > 1 { plan.fallback?.plan = .rowwise(try rowwise()) }
+    plan.lockOrder = checking.lockOrder
+    return plan
   }
 
   var cascadesToItself: Bool {
@@ -225,12 +246,15 @@ struct ModifyPlanner {
   // MARK: - On the tablets
 
   /// nil if the tablets cannot do it. For a mirror table, the changes must be computed once for all copies.
-  private func direct() throws(SQLError) -> ModifyPlan? {
+  ///
+  /// - Parameter kept: the columns of references. The plan fails if it would change one.
+  private func direct(keeping kept: Set<Int> = []) throws(SQLError) -> ModifyPlan? {
     guard !table.isMirror, limit == nil, from.isEmpty, rows.commonTables.isEmpty, !movesRows else { return nil }
     let (image, values) = (analyzer.planner.image, assigned.sorted { $0.key < $1.key })
     // MySQL returns the rows in the order of its scan.
     if analyzer.mysql != nil, !rows.returning.values.isEmpty, image.hasPieces(table), !givesKey { return nil }
-    let checks = try rows.referenceChecks(action.event, values.map(\.key))
+    var checks = try rows.referenceChecks(action.event, values.map(\.key))
+    if !kept.isEmpty { checks = checks?.withoutReferencing }
     let computed = values.map(\.value) + [condition].compactMap(\.self)
     // Each tablet would compute a value of its own for `(SELECT random())`.
     if image.isDivided(table), (computed + rows.returning.values).contains(where: { $0.hasSubquery && $0.isVolatile }) {
@@ -249,7 +273,8 @@ struct ModifyPlanner {
     let mayProbe = image.featureLevel >= FeatureLevel.applications && analyzer.routine.variables == nil
     for (column, value) in values {
       let probes = mayProbe && action.values[column] != nil
-      sets.append((column, try writer.expression(probes ? value.probingFits : value)))
+      let new = try writer.expression(probes ? value.probingFits : value)
+      sets.append((column, kept.contains(column) ? refusing(new, unlessSameAs: column) : new))
     }
     if watchesXmin {
       guard !computed.contains(where: \.isVolatile) else { return nil }
@@ -309,6 +334,12 @@ struct ModifyPlanner {
       plan.counter = (counter.sequence, parameter)
     }
     return plan
+  }
+
+  private func refusing(_ new: SQLText, unlessSameAs column: Int) -> SQLText {
+    let old = SQLText(name: table.columns[column].name)
+    let refusal: SQLText = "pg_raise('\(trusted: SQLState.changedReference.rawValue)', 'a reference changes')"
+    return "(CASE WHEN \(old) COLLATE BINARY IS (\(new)) THEN \(old) ELSE \(refusal) END)"
   }
 
   /// See `ModifyPlan.lockOrder`.

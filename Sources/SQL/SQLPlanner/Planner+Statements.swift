@@ -118,7 +118,7 @@ extension Planner {
     if let moved = LockingSubqueries.movedToWith(statement) {
       do { return try PartsPlanner.plan(moved, by: self, text: text, parameterTypes: parameterTypes) } catch {
         // A subquery that names columns of the outer query must stay where it is.
-        guard error.sqlState.rawValue.hasPrefix("42") || error.sqlState == .featureNotSupported else { throw error }
+        guard [.syntaxOrAccess, .notSupported].contains(error.errorClass) else { throw error }
       }
     }
     do {

@@ -16,6 +16,8 @@ package struct TriggersOfWrites {
     self.init(image.attachments.isEmpty ? [] : PlannedWrite.actions(following: writes, in: image), in: image)
   }
 
+  package var isEmpty: Bool { all.isEmpty }
+
   /// Whether the function or the statement-level WHEN of one must not see the written rows.
   package var includeStable: Bool {
     all.contains { attachment in

@@ -146,9 +146,9 @@ extension World {
     switch answer {
     case .appended(let index, _, _): .unchanged(index)
     case .rejected(let rejection):
-      switch rejection.sqlState.rawValue {
-      case "40001": .conflict
-      case "08007": .past
+      switch rejection.sqlState {
+      case .serializationFailure: .conflict
+      case .transactionResolutionUnknown: .past
       default: .rejected
       }
     }

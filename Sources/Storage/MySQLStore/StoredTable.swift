@@ -134,7 +134,7 @@ final class StoredTable: Sendable {
   }
 
   static let tooOld = SQLError(
-    SQLState(rawValue: "72000"), "snapshot too old",
+    .snapshotTooOld, "snapshot too old",
     detail: "A MySQL shard can undo \(maximumUndoBytes >> 20) MiB of a table's changes for a snapshot.",
     hint: "Retry the transaction.")
 

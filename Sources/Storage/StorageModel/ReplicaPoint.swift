@@ -17,7 +17,7 @@ extension SQLError {
   /// The error for a past moment that clocks do not determine.
   package static func ambiguousMoment(_ reason: String) -> SQLError {
     SQLError(
-      SQLState(rawValue: "72000"), "kunlog.as_of is ambiguous: \(reason)",
+      .snapshotTooOld, "kunlog.as_of is ambiguous: \(reason)",
       hint: "Read a later moment. To check the clocks: kunlog cluster status")
   }
 }

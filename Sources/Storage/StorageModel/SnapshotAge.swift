@@ -9,6 +9,6 @@ package enum SnapshotAge {
 
 extension SQLError {
   package static func snapshotTooOld(_ reason: String) -> SQLError {
-    SQLError(SQLState(rawValue: "72000"), "snapshot too old", detail: reason, hint: "Retry the transaction.")
+    SQLError(.snapshotTooOld, "snapshot too old", detail: reason, hint: "Retry the transaction.")
   }
 }

@@ -26,6 +26,8 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let cardinalityViolation = SQLState("21000")
   /// 22000: data exception.
   package static let dataException = SQLState("22000")
+  /// 2200H: sequence generator limit exceeded.
+  package static let sequenceGeneratorLimitExceeded = SQLState("2200H")
   /// 22001: string data right truncation.
   package static let stringDataRightTruncation = SQLState("22001")
   /// 22003: numeric value out of range.
@@ -232,16 +234,24 @@ package struct SQLState: RawRepresentable, Hashable, Sendable {
   package static let queryCanceled = SQLState("57014")
   /// 57P01: admin shutdown.
   package static let adminShutdown = SQLState("57P01")
+  /// 57P02: crash shutdown.
+  package static let crashShutdown = SQLState("57P02")
   /// 57P03: cannot connect now.
   package static let cannotConnectNow = SQLState("57P03")
   /// 57P04: database dropped.
   package static let databaseDropped = SQLState("57P04")
+  /// 57P05: idle session timeout.
+  package static let idleSessionTimeout = SQLState("57P05")
+  /// 25P03: idle in transaction session timeout.
+  package static let idleInTransactionTimeout = SQLState("25P03")
   /// 58000: system error.
   package static let systemError = SQLState("58000")
   /// 58030: io error.
   package static let ioError = SQLState("58030")
   /// 58P01: undefined file.
   package static let undefinedFile = SQLState("58P01")
+  /// 72000: snapshot too old.
+  package static let snapshotTooOld = SQLState("72000")
   /// XX000: internal error.
   package static let internalError = SQLState("XX000")
   /// XX001: data corrupted.

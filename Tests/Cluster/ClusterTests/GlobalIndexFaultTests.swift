@@ -33,6 +33,9 @@ extension FirstLane {
     @Test("Entries follow equal rows through a split, and a duplicate names the first key that it violates", .turn(3))
     func uniqueKeys() throws { try Cluster().run(script: "unique_keys") }
 
+    @Test("Foreign keys hold while rows change their pieces, and single writes do not deadlock", .turn(3))
+    func movingKeys() throws { try Cluster().run(script: "moving_keys") }
+
     @Test("A family's global indexes last through DDL and a restore, and show in no dump or stream", .long)
     func families() throws { try Cluster().run(script: "families") }
 

@@ -31,6 +31,7 @@ CHECKS = {
     "select count(handle) - count(distinct handle) from member": "members share a handle",
     "select count(code) - count(distinct code) from card": "cards share a code",
     "select count(*) from card where member_id not in (select id from member)": "cards have no member",
+    "select count(*) from card where color_id not in (select id from color)": "cards have no color",
     "select count(*) from member m where cards <> (select count(*) from card where member_id = m.id)":
         "members miscount their cards"}
 
@@ -68,6 +69,9 @@ class Worker(ClientThread):
             f"update member set cards = cards + 1 where id = {member}; {insert}",
             counted(f"{insert} on conflict (code) do update set friend_id = excluded.friend_id"),
             counted(f"update card set member_id = {other} where member_id = {member}"),
+            # The card changes its piece, and keeps its color.
+            counted(f"{insert} on conflict (code) do update set member_id = {other} where card.member_id = {member}"),
+            f"update card set color_id = color_id, friend_id = {value} where code = {other}",
             f"update card set code = {value} where code = {other}",
             f"update card set friend_id = nullif({value}, 1) where friend_id = {other}",
             f"update member set handle = {value} where id = {member}",

@@ -40,22 +40,13 @@ struct RoutineRequests {
         try await run(statement, together: runs, within: scope)
       }
     case .probe(let statement):
-      let (start, effects) = (AttemptStart(session.state), LastingEffects(session.state))
-      let savepoint = session.transactions.setSavepoint(in: transaction)
-      defer {
-        effects.end()
-        transaction.machine.release(savepoint)
-      }
-      do throws(SQLError) {
-        let result = try await self.answer(.run(statement))
-        answer.count = result.columns == nil ? 1 : result.count
-      } catch {
-        guard error.isCatchableWithinStatement else { throw error }
-      }
+      do {
+        try await session.transactions.rehearse(.givenBack, expecting: \.isCatchableWithinStatement) {
+          let result = try await self.answer(.run(statement))
+          answer.count = result.columns == nil ? 1 : result.count
+        }
+      } catch { throw error.sqlError }
       session.state.routines.changedRows = answer.changedRows
-      try await session.transactions.rollBack(transaction, to: savepoint)
-      try await start.restore()
-      effects.giveBackValues()
     case .countChangedRow: session.state.routines.changedRows += 1
     case .setSavepoint: answer.count = Int(session.transactions.setSavepoint(in: transaction).number)
     case .endSavepoint(let number, let keeps):

@@ -309,8 +309,8 @@ package final class ComputeSession: SessionBackend {
       limit,
       isOpen
         ? SQLError(
-          SQLState(rawValue: "25P03"), "terminating connection due to idle-in-transaction timeout")
-        : SQLError(SQLState(rawValue: "57P05"), "terminating connection due to idle-session timeout")
+          .idleInTransactionTimeout, "terminating connection due to idle-in-transaction timeout")
+        : SQLError(.idleSessionTimeout, "terminating connection due to idle-session timeout")
     )
   }
 }

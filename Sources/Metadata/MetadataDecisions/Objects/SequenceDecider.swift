@@ -236,8 +236,3 @@ struct SequenceDecider {
     }
   }
 }
-
-extension SQLState {
-  /// 2200H: sequence generator limit exceeded.
-  static let sequenceGeneratorLimitExceeded = SQLState(rawValue: "2200H")
-}

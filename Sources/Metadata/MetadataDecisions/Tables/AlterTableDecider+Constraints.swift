@@ -51,7 +51,11 @@ extension AlterTableDecider {
     let key = TableDraft(
       schemaID: table.schemaID, name: table.name, ownerID: table.ownerID, columns: [], keys: [draft])
     try TableDecider(decision).markKeyColumns(of: key, in: &marked)
-    if let name = draft.name { try checkNewConstraint(name, of: table) }
+    if let name = draft.name {
+      // As in PostgreSQL, the name of the index comes first. Repeatable migrations catch its 42P07.
+      try decision.checkNewRelation(name, in: table.schemaID)
+      try checkNewConstraint(name, of: table)
+    }
     try TableDecider(decision).createKey(draft, of: table)
     guard draft.kind == .primaryKey else { return }
     let columns = draft.columns.compactMap { table.columnNumber($0) }

@@ -102,7 +102,7 @@ extension Planner {
       _ = try analyzer.typing.coerce(typed, to: type, .assignment, at: analyzer.location(expression))
     } catch {
       // As in PostgreSQL, a value that does not fit is an error only when it is used. A literal must still be of the type.
-      guard error.sqlState.rawValue.hasPrefix("22") else { throw error }
+      guard error.errorClass == .data else { throw error }
       if typed.type.oid == SQLType.unknown.oid {
         _ = try analyzer.typing.coerce(typed, to: type.base, .assignment, at: analyzer.location(expression))
       }

@@ -290,15 +290,18 @@ final class RowwisePlanner {
       SortKey(expression: .booleanTest($0, .isTrue), isDescending: true, nullsFirst: false)
     }
     let (from, match) = ([FromNode.relation(target.relation)], analyzer.typing.disjunction(matches))
-    guard let policies = target.policies else {
-      return (try search([action], from: from, where: match, order: order), count)
+    // A hidden row must not meet the statement's expressions. The last of these tests runs first.
+    func require(_ test: TypedExpression, _ state: SQLState, _ message: String) {
+      let arguments = [state.rawValue, message].map { TypedExpression.constant(.text($0), .text) }
+      let refusal = analyzer.typing.call("refusal", arguments, .bool, .inline("pg_raise($1, $2)"))
+      action.condition = .caseWhen([.init(condition: test, result: action.condition!)], otherwise: refusal, .bool)
     }
-    // A hidden row must not meet the statement's expressions.
-    let refusal = analyzer.typing.call(
-      "refusal", [.constant(.text(policyViolation(.old).message), .text)], .bool, .inline("pg_raise('42501', $1)"))
-    action.condition = .caseWhen(
-      [.init(condition: try allowed(policies, for: ["update", "select"]), result: action.condition!)],
-      otherwise: refusal, .bool)
+    for (view, test, _) in target.conditions.reversed() where analyzer.mysql == nil {
+      require(test, .objectNotInPrerequisiteState, "conflicting row is not visible through view \"\(view)\"")
+    }
+    if let policies = target.policies {
+      require(try allowed(policies, for: ["update", "select"]), .insufficientPrivilege, policyViolation(.old).message)
+    }
     return (try search([action], from: from, where: match, order: order), count)
   }
 

@@ -86,7 +86,7 @@ extension Call {
   var handlesValueWarnings: Bool { mysql.handlers.joined().contains(where: \.takesValueWarnings) }
 
   private func canHandle(_ error: SQLError) -> Bool {
-    error.isCatchableWithinStatement || mysql.isTopLevel && !error.sqlState.rawValue.hasPrefix("57")
+    error.isCatchableWithinStatement || mysql.isTopLevel && error.errorClass != .intervention
   }
 
   func worded(_ error: SQLError) -> MySQLError {
@@ -217,7 +217,7 @@ extension SQLError {
   /// False for a cancellation, and for a conflict that ends or repeats the client's whole statement.
   package var isCatchableWithinStatement: Bool {
     if signalNumber != nil { return true }
-    return !["40", "57"].contains { sqlState.rawValue.hasPrefix($0) } && sqlState != .generatedValueTaken
+    return ![.rollback, .intervention].contains(errorClass) && sqlState != .generatedValueTaken
       && cause.map(MySQLError.hasNumber) != false
   }
 

@@ -182,5 +182,5 @@ extension ExecuteCall {
 
 extension EngineFailure {
   /// False for a conflict, a lock that is not free, a timeout or a cancel.
-  fileprivate var mayDependOnRows: Bool { !["40", "55", "57"].contains(where: error.sqlState.rawValue.hasPrefix) }
+  fileprivate var mayDependOnRows: Bool { ![.rollback, .objectState, .intervention].contains(error.errorClass) }
 }

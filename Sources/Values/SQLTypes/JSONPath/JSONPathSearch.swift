@@ -38,7 +38,7 @@ package final class JSONPathSearch {
   private func attempt(_ node: JSONPath.Node, _ symbols: Symbols) throws -> (items: [Item], error: SQLError?) {
     var items: [Item] = []
     do { try run(node, symbols) { items.append($0) } } catch let error as SQLError
-      where error.sqlState.rawValue.hasPrefix("22")
+      where error.errorClass == .data
     { return (items, error) }
     return (items, nil)
   }

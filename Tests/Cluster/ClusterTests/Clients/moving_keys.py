@@ -1,0 +1,97 @@
+"""Keys hold while rows change their pieces, and single writes do not deadlock: moving_keys.py KUNLOG DATA PORT."""
+
+import random
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor, wait
+
+import psycopg
+import pymysql
+from operating import connect, eventually, run
+
+kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
+db, pool = connect(port), ThreadPoolExecutor(4)
+
+
+def split(table, column):
+    run(kunlog, "table", "split", table, "--by", column, "--into", 4, "--alone", "--spread", "--data", data)
+
+
+def state(link, sql):
+    try:
+        link.execute(sql)
+    except psycopg.Error as error:
+        return error.sqlstate
+    return None
+
+
+db.execute("create table product (id int primary key); insert into product select generate_series(1, 41)")
+db.execute("create table item (id int primary key, cart int not null, code text unique, product int references product)")
+db.execute("create table wish (id int primary key, cart int not null, product int references product on delete cascade)")
+db.execute("insert into item values (1, 1, null, 1); insert into wish select g, g, g from generate_series(2, 41) g")
+split("item", "cart")
+split("wish", "cart")
+readable = "select count(*) from kunlog.global_indexes where state = 'readable'"
+eventually("the global indexes are readable", lambda: db.execute(readable).fetchone() == (3,))
+is_over, wish = threading.Event(), 2
+
+
+def keep_moving(statement):
+    link = connect(port)
+    while not is_over.is_set():
+        assert state(link, statement()) is None
+
+
+movers = [
+    pool.submit(keep_moving, lambda: "update item set cart = (cart * 31 + 7) % 1009 where id = 1"),
+    pool.submit(keep_moving, lambda: f"update wish set cart = (cart * 31 + 7) % 1009 where id = {wish}")]
+try:
+    for wish in range(2, 42):
+        for level in "read committed", "repeatable read", "read committed":
+            db.execute(f"set default_transaction_isolation = '{level}'")
+            allowed = {"23503"} | ({"40001"} if level == "repeatable read" else set())
+            assert state(db, "delete from product where id = 1") in allowed, level
+        db.execute(f"delete from product where id = {wish}")
+finally:
+    is_over.set()
+for mover in movers:
+    mover.result()
+assert db.execute("select count(*) from wish").fetchone() == (0,)
+
+
+def upsert(seed):
+    link, chance = connect(port), random.Random(seed)
+    values = [f"{1000 * seed + number}, {chance.randrange(1000)}, 'one'" for number in range(25)]
+    statement = "insert into item values ({}) on conflict (code) do update set cart = excluded.cart"
+    return {state(link, statement.format(each)) for each in values}
+
+
+assert list(pool.map(upsert, range(1, 5))) == [{None}] * 4
+
+# An INSERT that waits for a unique value has not locked its parent yet.
+for cart in 2, 3:
+    db.execute(f"begin; insert into item values ({cart}, 1, 'c{cart}', 1)")
+    second = pool.submit(state, connect(port), f"insert into item values (9, {cart}, 'c{cart}', 1)")
+    wait([second], 0.5)
+    db.execute("select * from product for update; commit")
+    assert second.result() == "23505"
+
+# MySQL's UPDATE waits for a transaction that has given a row the key.
+one, other = (
+    pymysql.connect(host="127.0.0.1", port=port + 3, user="abc", password="abc", autocommit=True).cursor() for _ in range(2))
+one.execute("create database shop")
+one.execute("create table shop.account (id int primary key, email varchar(20) unique, balance int)")
+one.execute("insert into shop.account values (1, 'old', 0)")
+split("shop.account", "id")
+eventually("the index of email is readable", lambda: db.execute(readable).fetchone() == (4,))
+one.execute("begin")
+one.execute("update shop.account set email = 'new' where id = 1")
+waiting = pool.submit(other.execute, "update shop.account set balance = 5 where email = 'new'")
+assert not wait([waiting], 1).done
+one.execute("commit")
+assert waiting.result() == 1
+
+# A shard takes any number of open savepoints.
+db.execute("begin; " + "savepoint s; " * 5000)
+db.execute("insert into product values (2); rollback to s; insert into product values (3); commit")
+assert db.execute("select id from product order by id").fetchall() == [(1,), (3,)]
