@@ -50,6 +50,8 @@ package struct CommitParticipant: Sendable, Equatable {
     case release(HoldName)
     /// Time has passed.
     case tick
+    /// This node stood still for so many milliseconds, so it could not hear the coordinators.
+    case paused(UInt64)
   }
 
   package enum Effect: Sendable, Equatable {
@@ -182,6 +184,10 @@ package struct CommitParticipant: Sendable, Equatable {
       holds[name] = nil
       return carryOut()
     case .tick: return tick(now)
+    case .paused(let milliseconds):
+      for (id, entry) in entries where entry.decision == nil {
+        entries[id]?.since = min(now, entry.since + milliseconds)
+      }
     }
     return []
   }

@@ -162,6 +162,14 @@ import Testing
     #expect(machine.step(.tick, now: 190) == [.askToAbort(id, participants: shards)])
   }
 
+  @Test func `The time for which its own node stood still does not count against the coordinator`() {
+    var machine = CommitParticipant(patienceMilliseconds: 100, decisionIndex: 0)
+    _ = machine.step(.prepared(id, participants: shards, tablets: []), now: 0)
+    #expect(machine.step(.paused(500), now: 540) == [])
+    #expect(machine.step(.tick, now: 599) == [])
+    #expect(machine.step(.tick, now: 600) == [.askToAbort(id, participants: shards)])
+  }
+
   @Test func `Who reads a tablet waits for what is prepared there at that moment, and for nothing else`() {
     let (one, other) = (TabletID(rawValue: 1), TabletID(rawValue: 2))
     var machine = CommitParticipant(patienceMilliseconds: 100, decisionIndex: 3)

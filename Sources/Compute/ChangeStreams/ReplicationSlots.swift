@@ -211,7 +211,9 @@ package final class ReplicationSlots: SlotFunctions {
     }
     // The first argument is the number of the `RecordFunction`.
     guard name == "pg_create_logical_replication_slot" else {
-      return .text(ArrayText.text(try await SlotReader(name, Array(arguments.dropFirst()), self, session).records()))
+      let records = try await SlotReader(name, Array(arguments.dropFirst()), self, session).records()
+      return .text(
+        try await session.plans.apart(bytes: records.reduce(0) { $0 + $1.utf8.count }) { ArrayText.text(records) })
     }
     // The slot would wait for this transaction.
     guard session.transaction?.hasWritten != true else {

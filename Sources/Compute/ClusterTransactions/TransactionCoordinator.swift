@@ -96,7 +96,8 @@ package final class TransactionCoordinator {
       throw SQLError(
         .serializationFailure, "the transaction was rolled back because its commit took too long",
         detail: "A shard had waited for the decision, and the metadata log has decided to abort.",
-        hint: "Repeat the transaction.")
+        hint: "Repeat the transaction."
+      ).caused(by: .slowCommit)
     case nil:
       throw .unknownCommit("The metadata log could not be reached while it decided transaction \(run.id).")
     }

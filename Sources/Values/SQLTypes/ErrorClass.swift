@@ -31,12 +31,18 @@ extension SQLState {
 }
 
 extension SQLError {
+  package static let concurrentUpdate = SQLError(
+    .serializationFailure, "could not serialize access due to concurrent update")
+
   package var errorClass: ErrorClass { sqlState.errorClass }
 
   /// A row's values are at fault, so other rows, or the same in another order, may succeed.
   package var isCausedByRows: Bool {
     [.cardinality, .data, .constraint, .triggeredChange, .checkOption, .mysql].contains(errorClass)
   }
+
+  /// The cluster has rolled the transaction back for a reason that a single server does not have. It can run again as it is.
+  package var isCausedByCluster: Bool { cause == .tableMoved || cause == .slowCommit }
 
   /// A conflict, a lock that is not free, a timeout, a cancel or a lost connection. Doing the work in another way would not help.
   package var isCausedByOthers: Bool { [.connection, .rollback, .objectState, .intervention].contains(errorClass) }

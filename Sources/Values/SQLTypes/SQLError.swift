@@ -15,6 +15,8 @@ package struct SQLError: Error, Sendable, Hashable {
 
     /// The transaction was rolled back because one of its tables moves. A retry can succeed.
     package static let tableMoved = Cause("table_moved")
+    /// The metadata log has aborted the transaction, because a prepared shard had waited too long for the others.
+    package static let slowCommit = Cause("slow_commit")
     /// Definitions of another open transaction are in the way. A retry can succeed once it has ended.
     package static let openDefinitions = Cause("open_definitions")
     /// Bytes are not a value in a type's binary format.

@@ -124,7 +124,7 @@ package final class ComputeSession: SessionBackend {
     defer { tieLocksToTransaction() }
     (state.routines.mayCommit, state.routines.hasCommitted) = (tree.runsProcedure && !state.isInBlock, false)
     let scope = begun ?? state.begin(command, parameters)
-    // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
+    // A statement that is a transaction of its own is repeated if the cluster has ended it: the client has seen nothing yet.
     var repeats =
       (transaction == nil || begun != nil && !state.isInBlock) && endsTransaction
         && ([.select, .insert, .update, .delete].contains(command.kind) || tree.runsProcedure) ? 3 : 0
@@ -138,7 +138,7 @@ package final class ComputeSession: SessionBackend {
         if !result.isUnderWay { runner.finish(scope) }
         return result
       } catch {
-        guard repeats > 0, !state.routines.hasCommitted, error.cause == .tableMoved, (try? await start.restore()) != nil
+        guard repeats > 0, !state.routines.hasCommitted, error.isCausedByCluster, (try? await start.restore()) != nil
         else {
           runner.finish(scope)
           throw scope.reason(for: error)

@@ -34,6 +34,8 @@ final class PreparedTransactions {
   private var stranded: Set<GlobalTransactionID> = []
   private var lastWaiter: CommitParticipant.Waiter = 0
   private var timer: LoopTimer?
+  /// When the timer began or last fired, on the loop's clock.
+  private var tickedAt: UInt64 = 0
   private var lingering: LoopTimer?
   /// When the oldest commit was shown that is not on its way into the log, on the loop's clock.
   private var shownAt: UInt64?
@@ -216,6 +218,9 @@ final class PreparedTransactions {
       timer = nil
       return
     }
+    // A part of each gap counts, so that a node that is always slow still gives up.
+    let (gap, counted) = ((Loop.now - exchange(&tickedAt, with: Loop.now)) / 1_000_000, Self.patienceMilliseconds / 4)
+    if gap > counted { step(.paused(gap - counted)) }
     readDecisions()
     participant.patienceMilliseconds = Self.patienceMilliseconds
     step(.tick)
@@ -255,6 +260,7 @@ final class PreparedTransactions {
       shownAt = nil
     }
     guard timer == nil, !participant.isIdle else { return }
+    tickedAt = Loop.now
     timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
       [weak self] in self?.tick()
     }

@@ -156,6 +156,14 @@ import Testing
     #expect(try await values(cluster) == [])
   }
 
+  @Test func `A statement that is its own transaction runs again if its commit was too slow`() async throws {
+    let cluster = try await cluster()
+    (cluster.metadata.earlierDecision, cluster.metadata.earlierDecisionCount) = (.abort, 1)
+    #expect(await cluster.failure("insert into t values (1), (2) on conflict do nothing") == nil)
+    #expect(cluster.metadata.decisions == [.abort, .commit])
+    #expect(try await values(cluster).count == 2)
+  }
+
   @Test func `A log that rejects the decision leaves the outcome to the shards, and says so`() async throws {
     let cluster = try await cluster()
     cluster.metadata.decisionFailure = .refused("another cluster")

@@ -26,6 +26,8 @@ final class ObservedMetadata: MetadataAccess {
   var afterAppend: (@LoopActor () -> Void)?
   /// The log gets this decision of each transaction just before the session's.
   var earlierDecision: TransactionOutcome?
+  /// How many transactions get it.
+  var earlierDecisionCount = Int.max
   /// Thrown instead of asking for a decision.
   var decisionFailure: MetadataError?
 
@@ -73,7 +75,10 @@ final class ObservedMetadata: MetadataAccess {
     _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], epoch: UInt64
   ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)? {
     if let decisionFailure { throw decisionFailure }
-    if let earlierDecision { _ = try await real.decide(id, earlierDecision, participants: participants, epoch: 0) }
+    if let earlierDecision, earlierDecisionCount > 0 {
+      earlierDecisionCount -= 1
+      _ = try await real.decide(id, earlierDecision, participants: participants, epoch: 0)
+    }
     let decision = try await real.decide(id, outcome, participants: participants, epoch: epoch)
     if let decision { decisions.append(decision.outcome) }
     return decision
