@@ -11,6 +11,8 @@ package struct RecentRecords: Sendable {
     package let previousIndex: UInt64
     package let hash: RecordHash
     package let body: [UInt8]
+    /// Routine records hold no secrets.
+    package let isRoutine: Bool
     let families: EventFamilies
     let subjects: [EventSubject]
 
@@ -19,7 +21,7 @@ package struct RecentRecords: Sendable {
       index = record.index
       term = record.term
       previousIndex = record.previousIndex
-      hash = record.hash
+      (hash, isRoutine) = (record.hash, record.isRoutine)
       self.body = body
       families = EventFamilies(of: record.events)
       subjects = EventSubject.of(record.events, image)

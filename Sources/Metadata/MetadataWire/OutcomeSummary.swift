@@ -1,6 +1,7 @@
 import Metadata
 import ProtocolMetadata
 import SwiftProtobuf
+import WireFormat
 
 /// Replaces consecutive records that hold only outcomes of transactions, so that a node does no work for each decision in which it has
 /// no part.
@@ -77,13 +78,54 @@ package struct OutcomeSummary: Sendable {
 
   package func encoded() throws -> [UInt8] {
     if let received { return received }
-    var wire = Kunlog_Metadata_V1_OutcomeSummary()
-    (wire.previousIndex, wire.index, wire.tree) = (previousIndex, index, tree.wire)
-    wire.previousHash = previousHash.withBytes { .init($0) }
-    wire.hash = hash.withBytes { .init($0) }
-    wire.transactions = transactions.wireParts(openPerPart: TransactionTable.maximumOpen)
-    wire.records = .init(recordBytes)
-    return try wire.serializedBytes()
+    // By hand, because the generated code takes four times as long, for each subscriber.
+    var writer = FieldWriter(capacity: 1000 + recordBytes.count)
+    writer.integer(1, previousIndex)
+    writer.hash(2, previousHash)
+    writer.integer(3, index)
+    writer.hash(4, hash)
+    writer.nested(5, expectedBytes: 500) { fields in
+      fields.integer(1, tree.firstIndex)
+      fields.integer(2, tree.count)
+      for peak in tree.peaks { fields.hash(3, peak) }
+      fields.integer(4, UInt64(bitPattern: tree.latestTimeMicroseconds))
+      fields.integer(5, tree.olderCount)
+      for node in tree.bridge { fields.hash(6, node) }
+    }
+    writer.nested(6, expectedBytes: 200, write(transactions:))
+    writer.array(7, recordBytes)
+    return writer.bytes
+  }
+
+  /// An `ImageTransactions` without definitions, which no summary has.
+  private func write(transactions part: inout FieldWriter) {
+    for (id, open) in transactions.open.sorted(by: { $0.key < $1.key }) {
+      part.nested(1) { fields in
+        fields.nested(1) { decision in
+          decision.transactionID(1, id)
+          decision.integer(2, open.outcome == .commit ? 1 : 2)
+          decision.shards(3, open.participants)
+        }
+        fields.integer(2, open.index)
+      }
+    }
+    for (node, history) in transactions.coordinators.sorted(by: { $0.key < $1.key }) {
+      part.nested(2) { fields in
+        fields.integer(1, node.rawValue)
+        fields.integer(2, history.incarnation)
+        fields.transactionID(
+          3,
+          GlobalTransactionID(
+            coordinator: node, incarnation: history.settledIncarnation, sequence: history.settledSequence))
+        for range in history.ranges {
+          fields.nested(4) { bounds in
+            bounds.integer(1, range.incarnation)
+            bounds.integer(2, range.first)
+            bounds.integer(3, range.last)
+          }
+        }
+      }
+    }
   }
 
   package init(decoding bytes: [UInt8]) throws(WireError) {
@@ -96,5 +138,11 @@ package struct OutcomeSummary: Sendable {
     self.init(after: (wire.previousIndex, previous), through: (wire.index, last), tree: tree, transactions: table)
     recordBytes = [UInt8](wire.records)
     received = bytes
+  }
+}
+
+extension FieldWriter {
+  fileprivate mutating func hash(_ field: UInt64, _ hash: RecordHash) {
+    nested(field) { content in hash.withBytes { content.append($0) } }
   }
 }

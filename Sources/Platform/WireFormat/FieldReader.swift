@@ -41,8 +41,9 @@ package struct FieldReader {
       reject()
       return nil
     }
-    offset += Int(length)
-    return UnsafeRawBufferPointer(rebasing: bytes[offset - Int(length)..<offset])
+    defer { offset &+= Int(truncatingIfNeeded: length) }
+    return UnsafeRawBufferPointer(
+      start: bytes.baseAddress.unsafelyUnwrapped + offset, count: Int(truncatingIfNeeded: length))
   }
 
   package mutating func array(_ field: UInt64) -> [UInt8] { slice(field).map { [UInt8]($0) } ?? [] }
@@ -90,7 +91,7 @@ package struct FieldReader {
   @usableFromInline @inline(__always) mutating func varint() -> UInt64? {
     var (value, shift, place): (UInt64, UInt64, Int) = (0, 0, offset)
     while place < bytes.count, shift < 64 {
-      let byte = bytes[place]
+      let byte = byte(at: place)
       value |= UInt64(byte & 0x7F) &<< shift
       place &+= 1
       if byte < 0x80 {
@@ -105,10 +106,26 @@ package struct FieldReader {
 
   @inline(__always) private mutating func number(after tag: UInt64) -> UInt64? {
     // Most fields are absent, which the first byte shows.
-    guard offset < bytes.count, UInt64(bytes[offset] & 0x7F) == tag & 0x7F else { return nil }
+    guard offset < bytes.count, case let first = UInt64(byte(at: offset)), first & 0x7F == tag & 0x7F else {
+      return nil
+    }
+    // Most others have one byte for their tag, and one for their value.
+    if first == tag, tag < 0x80, offset &+ 1 < bytes.count, case let value = byte(at: offset &+ 1), value < 0x80 {
+      offset &+= 2
+      return UInt64(value)
+    }
+    return longNumber(after: tag)
+  }
+
+  @inline(never) private mutating func longNumber(after tag: UInt64) -> UInt64? {
     let start = offset
     if varint() == tag, let value = varint() { return value }
     offset = start
     return nil
+  }
+
+  /// The place must lie within the bytes.
+  @inline(__always) private func byte(at place: Int) -> UInt8 {
+    bytes.baseAddress.unsafelyUnwrapped.load(fromByteOffset: place, as: UInt8.self)
   }
 }

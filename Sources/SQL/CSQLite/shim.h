@@ -59,3 +59,32 @@ static inline int kunlog_sqlite3_install_cached_reads(void) {
 static inline void kunlog_sqlite3_require_cached_reads(int isRequired) {
   *kunlog_sqlite3_cached_reads_required() = isRequired;
 }
+
+// The sums of the products of 32-bit words with two runs of weights, modulo 2^32: weights[i] gives the high half of the result, and
+// weights[i + 1] the low one. The count is a multiple of 8.
+typedef unsigned kunlog_words __attribute__((vector_size(32), aligned(1), may_alias));
+__attribute__((always_inline)) static inline unsigned long long kunlog_weighted_sums_in(
+    const void *words, const unsigned *weights, long count) {
+  kunlog_words high = {0}, low = {0};
+#pragma clang loop unroll_count(16)
+  for (long place = 0; place < count; place += 8) {
+    kunlog_words next = *(const kunlog_words *)((const char *)words + 4 * place);
+    high += next * *(const kunlog_words *)(weights + place);
+    low += next * *(const kunlog_words *)(weights + place + 1);
+  }
+  unsigned sums[2] = {0, 0};
+  for (int lane = 0; lane < 8; lane++) sums[0] += low[lane], sums[1] += high[lane];
+  return (unsigned long long)sums[1] << 32 | sums[0];
+}
+#if defined(__x86_64__)
+__attribute__((target("avx2"))) static inline unsigned long long kunlog_weighted_sums_avx2(
+    const void *words, const unsigned *weights, long count) {
+  return kunlog_weighted_sums_in(words, weights, count);
+}
+#endif
+static inline unsigned long long kunlog_weighted_sums(const void *words, const unsigned *weights, long count) {
+#if defined(__x86_64__)
+  if (__builtin_cpu_supports("avx2")) return kunlog_weighted_sums_avx2(words, weights, count);
+#endif
+  return kunlog_weighted_sums_in(words, weights, count);
+}

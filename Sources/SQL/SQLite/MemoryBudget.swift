@@ -56,22 +56,28 @@ package final class MemoryBudget {
     set { pthread_setspecific(key, newValue.map { Unmanaged.passUnretained($0).toOpaque() }) }
   }
 
+  /// Uses `current`, if there is one, without retaining it.
+  @inline(__always) private static func charge(_ body: (MemoryBudget) -> Void) {
+    guard let budget = pthread_getspecific(key) else { return }
+    Unmanaged<MemoryBudget>.fromOpaque(budget)._withUnsafeGuaranteedRef(body)
+  }
+
   /// Makes SQLite report its allocations. Must come before its first use; returns SQLite's result code.
   static func installAllocator() -> Int32 {
     var methods = sqlite3_mem_methods()
     methods.xMalloc = { size in
       let memory = malloc(Int(size))
-      MemoryBudget.current?.add(malloc_usable_size(memory), forValue: Int(size))
+      MemoryBudget.charge { $0.add(malloc_usable_size(memory), forValue: Int(size)) }
       return memory
     }
     methods.xFree = { memory in
-      MemoryBudget.current?.add(-malloc_usable_size(memory))
+      MemoryBudget.charge { $0.add(-malloc_usable_size(memory)) }
       free(memory)
     }
     methods.xRealloc = { memory, size in
       let before = malloc_usable_size(memory)
       guard let grown = realloc(memory, Int(size)) else { return nil }
-      MemoryBudget.current?.add(malloc_usable_size(grown) - before, forValue: Int(size))
+      MemoryBudget.charge { $0.add(malloc_usable_size(grown) - before, forValue: Int(size)) }
       return grown
     }
     methods.xSize = { Int32(clamping: malloc_usable_size($0)) }
@@ -170,14 +176,16 @@ package final class MemoryBudget {
 
   private func limitLengths() {
     guard let running else { return }
-    if roomBytes < 0, refusal == nil { refusal = failure(needing: 0) }
-    sqlite3_limit(running.database, SQLITE_LIMIT_LENGTH, min(running.lengthBytes, Int32(clamping: longestValueBytes)))
+    let longest = longestValueBytes
+    if longest == 1, roomBytes < 0, refusal == nil { refusal = failure(needing: 0) }
+    sqlite3_limit(running.database, SQLITE_LIMIT_LENGTH, min(running.lengthBytes, Int32(clamping: longest)))
   }
 
   /// A new largest value brings its own room.
   private var longestValueBytes: Int {
-    guard roomBytes > 0 else { return 1 }
-    return min(processRoomBytes - usedBytes, max(limitBytes - usedBytes, Self.maximumRowBytes))
+    let processRoom = processRoomBytes
+    guard min(ownLimitBytes, processRoom) > usedBytes else { return 1 }
+    return min(processRoom - usedBytes, max(limitBytes - usedBytes, Self.maximumRowBytes))
   }
 
   /// `sqlite3_step` within the budget.

@@ -1,3 +1,5 @@
+import CSQLite
+
 /// The layout of SQLite's write-ahead log: sqlite.org/fileformat2.html#walformat.
 enum WALFormat {
   /// The running checksum of the frames, and that of the index's header, in the machine's byte order.
@@ -16,21 +18,25 @@ enum WALFormat {
       (self.first, self.second) = (first, second)
     }
 
-    /// The same for a page. It skips free space, which is nearly all of the `DescriptionPage`.
+    /// The same for a page. Each sum is the next word plus the two sums before it, so a word's share of the result is a Fibonacci
+    /// number. As products, the words can be added side by side.
     mutating func add(page: UnsafeRawPointer) {
-      for number in 0..<PageStore.pageBytes / 256 {
-        let block = page + number * 256
-        var bits = block.loadUnaligned(as: UInt64.self)
-        if bits == 0 { for word in 0..<32 { bits |= block.loadUnaligned(fromByteOffset: word &* 8, as: UInt64.self) } }
-        if bits == 0 {
-          // Over zeros, the sums follow Fibonacci's rule. These are his numbers 63 to 65, modulo 2^32.
-          let (low, middle, high): (UInt32, UInt32, UInt32) = (3_350_226_146, 1_640_636_603, 695_895_453)
-          (first, second) = (low &* first &+ middle &* second, middle &* first &+ high &* second)
-        } else {
-          add(block, count: 256)
-        }
-      }
+      let weights = Self.weights
+      let sums = kunlog_weighted_sums(page, weights, weights.count - 1)
+      (first, second) = (
+        UInt32(truncatingIfNeeded: sums) &+ weights[1] &* first &+ weights[0] &* second,
+        UInt32(sums >> 32) &+ weights[0] &* first &+ (weights[0] &+ weights[1]) &* second
+      )
     }
+
+    /// Fibonacci's numbers modulo 2^32, from that of a page's count of words down to 0.
+    private static let weights: [UInt32] = {
+      var numbers: [UInt32] = [0, 1]
+      while numbers.count <= PageStore.pageBytes / 4 {
+        numbers.append(numbers[numbers.count - 1] &+ numbers[numbers.count - 2])
+      }
+      return numbers.reversed()
+    }()
   }
 
   static let headerBytes = 32

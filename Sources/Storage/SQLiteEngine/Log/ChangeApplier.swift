@@ -21,6 +21,8 @@ struct ChangeApplier {
     var effect = SchemaEffect.keepsRows
     /// Memory for the places of a change's values.
     var rows: (old: [Range<Int>], new: [Range<Int>]) = ([], [])
+    /// Most updates change the same columns as the one before.
+    var lastUpdate: (columns: [Int], text: String) = ([], "")
     init(_ columns: TabletColumns) { self.columns = columns }
   }
 
@@ -37,7 +39,7 @@ struct ChangeApplier {
   private func redefine(_ place: Int) throws(EngineFailure) {
     guard connection.definitions.indices.contains(place) else { throw mismatch("a definition is missing") }
     present.effect = max(present.effect, try connection.redefine(as: connection.definitions[place]))
-    present.columns = try connection.tableColumns()
+    (present.columns, present.lastUpdate) = (try connection.tableColumns(), ([], ""))
   }
 
   /// Applies a changeset. Throws at the first change that the tablet cannot take.
@@ -147,8 +149,15 @@ struct ChangeApplier {
   private func update(
     _ old: [Range<Int>], _ new: [Range<Int>], _ bytes: UnsafeRawBufferPointer
   ) throws(EngineFailure) {
-    let changed = new.indices.filter { bytes[new[$0].lowerBound] != ChangeFormat.unchangedTag }
-    let statement = try connection.prepare(updateText(changed))
+    func isChanged(_ column: Int) -> Bool { bytes[new[column].lowerBound] != ChangeFormat.unchangedTag }
+    var changed = present.lastUpdate.columns
+    if changed.isEmpty || changed.count != new.indices.count(where: isChanged)
+      || !changed.allSatisfy({ $0 < new.count && isChanged($0) })
+    {
+      changed = new.indices.filter(isChanged)
+      present.lastUpdate = (changed, updateText(changed))
+    }
+    let statement = try connection.prepare(present.lastUpdate.text)
     defer { statement.release() }
     for (place, column) in changed.enumerated() { try bind(statement, place + 1, new[column], bytes) }
     for (place, column) in columns.key.enumerated() {

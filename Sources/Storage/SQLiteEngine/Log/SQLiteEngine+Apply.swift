@@ -49,6 +49,7 @@ extension SQLiteEngine {
   /// Applies entries without schema changes as one batch.
   private func applyRows(_ entries: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
     var steps: [ApplyStep] = []
+    steps.reserveCapacity(entries.count)
     var ended: [EngineTransaction] = []
     var appliers: [TabletID: TabletConnection] = [:]
     var indexes: [TabletID: UInt64] = [:]
@@ -64,7 +65,7 @@ extension SQLiteEngine {
         {
           ended.append(transaction)
         }
-        steps += try await self.steps(for: entry, &appliers, &indexes)
+        try await addSteps(for: entry, to: &steps, &appliers, &indexes)
         if case .commit(let id, _, _) = entry, let views = transactions[id]?.views {
           for view in views.values { view.dropFork() }
         }
@@ -98,14 +99,15 @@ extension SQLiteEngine {
     for connection in appliers.values { pool.give(connection) }
   }
 
-  private func steps(
-    for entry: EngineEntry, _ appliers: inout [TabletID: TabletConnection],
+  private func addSteps(
+    for entry: EngineEntry, to steps: inout [ApplyStep], _ appliers: inout [TabletID: TabletConnection],
     _ indexes: inout [TabletID: UInt64]
-  ) async throws(SQLError) -> [ApplyStep] {
-    var steps: [ApplyStep] = []
+  ) async throws(SQLError) {
     let index = entry.index
     for changeset in entry.changesets {
-      guard tablets[changeset.tabletID]?.awaits(index) == true, indexes[changeset.tabletID] ?? 0 < index else {
+      // A tablet that has taken an earlier entry of the batch awaits the later ones too.
+      guard indexes[changeset.tabletID].map({ $0 < index }) ?? (tablets[changeset.tabletID]?.awaits(index) == true)
+      else {
         continue
       }
       let applier: TabletConnection
@@ -124,7 +126,6 @@ extension SQLiteEngine {
           applier: applier, changeset: changeset, index: index,
           fork: isFirst ? ForkCommit(entry, changeset.tabletID, self) : nil))
     }
-    return steps
   }
 
   /// Reads what a tablet is after a transaction has altered it.

@@ -180,7 +180,7 @@ struct GapLocking {
       if gap.number > start, !footprint.inserts {
         var changes = own
         changes.append(written.changes, columnCount: written.columnCount)
-        view.overtakenUpdate = (changes, footprint)
+        view.overtakenUpdate = .init(changes, footprint)
       }
       try await waitForEnd(of: gap.owner, gap: gap.number, tablet)
       return true
@@ -205,6 +205,6 @@ extension TabletView {
     var (changes, all) = (own, footprint)
     changes.append(written.changes, columnCount: written.columnCount)
     all.formUnion(written.footprint)
-    announced = (changes, all)
+    announced = PendingChanges(changes, all)
   }
 }

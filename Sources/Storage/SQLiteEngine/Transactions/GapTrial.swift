@@ -103,7 +103,7 @@ struct GapTrial {
       for case .transaction(let name) in engine.tabletLocks.table.holders(of: id)
       where name != owner && name != writer.id {
         guard let view = engine.transactions[name]?.views[id] else { continue }
-        let (changes, footprint) = view.announced ?? (view.own, view.footprint)
+        let (changes, footprint) = (view.announced?.changes ?? view.own, view.announced?.footprint ?? view.footprint)
         guard changes.mark > 0, footprint.overlaps(watched) else { continue }
         let removes = footprint.deletes || footprint.updatedColumns.overlaps(watched.updatedColumns)
         if removes { removing.append((id, changes)) } else { inserting.append((id, changes)) }

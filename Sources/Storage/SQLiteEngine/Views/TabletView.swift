@@ -56,6 +56,13 @@ final class TabletView {
     fileprivate let kind: Kind
   }
 
+  /// Changes that are not yet the view's own. A class keeps the view below 1 KiB, beyond which malloc is slow.
+  final class PendingChanges {
+    let changes: OwnChanges
+    let footprint: WriteFootprint
+    init(_ changes: OwnChanges, _ footprint: WriteFootprint) { (self.changes, self.footprint) = (changes, footprint) }
+  }
+
   /// A larger fork is not shown to others.
   private static let mostShownPages = 32
 
@@ -68,10 +75,10 @@ final class TabletView {
   private(set) var footprint = WriteFootprint()
   /// A running update that has had to wait for a gap lock younger than itself. Further searches wait behind it. Otherwise the
   /// victims of deadlocks, which start again, could keep it waiting for ever.
-  var overtakenUpdate: (changes: OwnChanges, footprint: WriteFootprint)?
+  var overtakenUpdate: PendingChanges?
   /// Replaces `own` for the trials of other writers (`GapTrial`). It is set while a statement that has locked its rows is being tried
   /// itself, and from the start of the commit.
-  var announced: (changes: OwnChanges, footprint: WriteFootprint)?
+  var announced: PendingChanges?
   /// Covers the commits that its writes have seen.
   private(set) var writtenAfter = Moment.zero
   /// The rows that it has written although they had changed since a snapshot, by `Row.name`, among its changes up to the
@@ -313,7 +320,7 @@ final class TabletView {
       return cache
     }
     sealed = ifComplete(newest.take()) ?? ifComplete(past)
-    announced = (exchange(&own, with: OwnChanges()), footprint)
+    announced = PendingChanges(exchange(&own, with: OwnChanges()), footprint)
     (past, earlier) = (nil, nil)
   }
 

@@ -114,7 +114,7 @@ final class StorageService {
       do throws(RPCError) {
         try check(request.clusterID, request.shardID)
         let call = ExecuteCall(
-          service: self, DecodedRequest(request), writer: writer, context: context, isInSeries: false)
+          service: self, DecodedRequest(request), nil, writer: writer, context: context)
         try start(call) { end(call.missingAnswer) }
       } catch {
         end(error)

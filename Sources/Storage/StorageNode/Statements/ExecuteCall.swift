@@ -87,27 +87,40 @@ final class ExecuteCall {
   /// For a commit: how many rows each fragment has changed.
   var affectedRows: [UInt64] = []
 
+  /// - Parameter use: nil outside of a series.
   init(
-    service: StorageService, _ decoded: DecodedRequest,
-    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: RPCContext, isInSeries: Bool
+    service: StorageService, _ decoded: DecodedRequest, _ use: __shared SeriesUse?,
+    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: RPCContext
   ) {
     self.service = service
     self.writer = writer
     self.context = context
-    self.isInSeries = isInSeries
-    request = decoded.options
-    metadataIndex = decoded.metadataIndex
-    id = decoded.transaction
-    session = decoded.session
-    fragments = decoded.fragments
+    (request, session, fragments, noted) = (decoded.options, decoded.session, decoded.fragments, decoded.noted)
     (shape, leadership) = (decoded.shape, service.machine.leadership)
-    (readAt, savepoints) = (decoded.readAt, decoded.savepoints)
-    preparation = decoded.preparation
-    (epoch, sequence) = (decoded.session.settings.epoch, decoded.sequence)
-    ticket =
-      epoch > 0 && decoded.options.commit ? CommitTicket(epoch: epoch, slot: decoded.slot, sequence: sequence) : nil
-    noted = decoded.noted
-    service.clock.observe(decoded.clock)
+    epoch = decoded.session.settings.epoch
+    var (slot, clock) = (decoded.slot, decoded.clock)
+    switch use {
+    case .some(let use):
+      (isInSeries, id, metadataIndex) = (true, TransactionName(use.transactionID), use.metadataIndex)
+      (slot, sequence, clock) = (use.slot, use.sequence, use.clock ?? clock)
+      (readAt, savepoints) = (
+        use.readAt ?? decoded.readAt, use.savepoints.isEmpty ? decoded.savepoints : use.savepoints
+      )
+      preparation = use.preparation ?? decoded.preparation
+      session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
+      session.statementTimeMicroseconds = use.statementTimeMicroseconds
+      if !use.labels.isEmpty { Self.set(use.labels, in: &fragments) }
+    case .none:
+      (isInSeries, id, metadataIndex, sequence) = (false, decoded.transaction, decoded.metadataIndex, decoded.sequence)
+      (readAt, savepoints, preparation) = (decoded.readAt, decoded.savepoints, decoded.preparation)
+    }
+    ticket = epoch > 0 && decoded.options.commit ? CommitTicket(epoch: epoch, slot: slot, sequence: sequence) : nil
+    service.clock.observe(clock)
+  }
+
+  /// Inlined, it would copy the fragments even if there are no labels.
+  @inline(never) private static func set(_ labels: [ChangeLabel], in fragments: inout [ShardFragment]) {
+    for (place, label) in zip(fragments.indices, labels) where label.sequence > 0 { fragments[place].label = label }
   }
 
   // MARK: Steps

@@ -6,20 +6,14 @@ import StorageWire
 /// Serves one call of `ExecuteSeries`: keeps its plans, and starts an `ExecuteCall` for each request.
 @LoopActor
 final class SeriesCall {
-  /// It keeps the parameters of a short request, so that the two can share their fragments.
-  private final class Plan {
-    static let shortRequestBytes = 256
-
-    var request: DecodedRequest
-
-    init(_ request: DecodedRequest) { self.request = request }
-  }
+  /// A plan keeps the parameters of such a request, so that the two can share their fragments.
+  private static let shortRequestBytes = 256
 
   private let service: StorageService
   private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
   private let context: RPCContext
   private let end: RPCStreamEnd
-  private var plans: [UInt32: Plan] = [:]
+  private var plans: [UInt32: DecodedRequest] = [:]
   private var isBusy = false
 
   init(
@@ -42,15 +36,13 @@ final class SeriesCall {
       guard let plan = plans[use.plan] else {
         throw RPCError(.invalidArgument, "plan \(use.plan) is not defined")
       }
-      let count = plan.request.fragments.count
+      let count = plan.fragments.count
       guard use.furtherParameters.count == max(0, count - 1) else {
         throw RPCError(.invalidArgument, "plan \(use.plan) has \(count) fragments")
       }
-      plan.request.setParameters(of: use)
-      var request = plan.request
-      request.fill(with: use)
-      if bytes.count > Plan.shortRequestBytes { plan.request.forgetParameters() }
-      let call = ExecuteCall(service: service, request, writer: writer, context: context, isInSeries: true)
+      plan.setParameters(of: use)
+      let call = ExecuteCall(service: service, plan, use, writer: writer, context: context)
+      if bytes.count > Self.shortRequestBytes { plan.forgetParameters() }
       isBusy = true
       try service.start(call) { [self] in
         isBusy = false
@@ -105,6 +97,6 @@ final class SeriesCall {
       )
     }
     try service.check(message.clusterID, message.shardID)
-    plans[use.plan] = Plan(DecodedRequest(message))
+    plans[use.plan] = DecodedRequest(message)
   }
 }
