@@ -13,8 +13,6 @@ package struct ForeignKeyChecks {
 
   /// How often it looks for a row that keeps changing its tablet.
   private static let maximumTries = 20
-  private static let concurrentUpdate = SQLError(
-    .serializationFailure, "could not serialize access due to concurrent update")
 
   private let access: any KeyAccess
 
@@ -36,9 +34,13 @@ package struct ForeignKeyChecks {
       }
     }
     // The default may be the very key that is gone. As in PostgreSQL, that check is never deferred.
-    for (reference, changes) in groups(of: keys)
-    where reference.action(for: changes) == .setDefault || mayHaveMissedRows(reference, changes) {
+    for (reference, changes) in groups(of: keys) where reference.action(for: changes) == .setDefault {
       try await checkGone(changes.map(\.old), reference)
+    }
+    for (reference, changes) in groups(of: keys) where mayHaveMissedRows(reference, changes) {
+      guard try await missing(used(changes.map(\.old), reference), reference.key).isEmpty else {
+        throw .concurrentUpdate
+      }
     }
     for (check, needed) in zip(keys.checks.referencing, keys.needed) where !needed.keys.isEmpty {
       guard let reference = access.image.reference(check.reference.key.id) else { continue }
@@ -198,7 +200,7 @@ package struct ForeignKeyChecks {
     _ keys: [[StoredValue]], _ key: ForeignKeyDefinition, tries: Int = 0
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty else { return [] }
-    guard tries < Self.maximumTries else { throw Self.concurrentUpdate }
+    guard tries < Self.maximumTries else { throw .concurrentUpdate }
     let keys = asReferenced(keys, key)
     let found = try await access.lockReferenced(keys, by: key)
     var missing = keys.filter { !found.contains($0) }
@@ -247,10 +249,7 @@ package struct ForeignKeyChecks {
       guard newest.count < part.count, access.image.movesRows(of: table, keeping: reference.key.columns) else {
         continue
       }
-      let missed = Set(try await access.rowsOfOneMoment(of: query)).subtracting(newest)
-      // An old snapshot cannot tell whether they have moved or gone.
-      if !missed.isEmpty, access.isRepeatableRead { throw Self.concurrentUpdate }
-      found += missed
+      found += Set(try await access.rowsOfOneMoment(of: query)).subtracting(newest)
     }
     found = asReferenced(found, reference.key)
     guard found.count > 1 else { return found }
@@ -355,7 +354,7 @@ extension ForeignKeyDefinition {
 
 extension Image {
   /// Whether an update can take a row to another piece without changing these columns. It then does not lock the row's parent.
-  fileprivate func movesRows(of table: TableDefinition, keeping columns: [Int]) -> Bool {
+  package func movesRows(of table: TableDefinition, keeping columns: [Int]) -> Bool {
     leaves(of: table.id).contains { leaf in
       isSplit(leaf.id) && pieceKey(of: leaf.id).map { !columns.contains($0.column) } == true
     }

@@ -33,7 +33,7 @@ package protocol KeyAccess {
   func rows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
   /// Runs a query on the newest rows.
   func newestRows(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
-  /// Rows of one moment: the transaction's snapshot if it has one, else the present. `newestRows` asks each shard at another moment.
+  /// The rows of the present moment, even under REPEATABLE READ. `newestRows` asks each shard at another moment.
   func rowsOfOneMoment(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]]
   /// For each value, the split keys of the newest rows that have it; nil if no global index can tell.
   func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]?

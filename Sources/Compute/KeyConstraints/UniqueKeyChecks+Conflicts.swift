@@ -66,7 +66,7 @@ extension UniqueKeyChecks {
       // The row may be about to go, or be younger than the snapshot.
       if try await lockRows(values, proposal.index) { return true }
       guard !access.isRepeatableRead else {
-        throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+        throw SQLError.concurrentUpdate
       }
     }
     return false

@@ -166,6 +166,22 @@ extension TransactionControl {
     return try await transaction.reading(newest: true, body)
   }
 
+  /// Runs queries that must see one moment of all shards, and all commits so far.
+  package func onPresentSnapshot<Value>(
+    _ transaction: SessionTransaction, _ scope: StatementScope, _ body: () async throws(SQLError) -> Value
+  ) async throws(SQLError) -> Value {
+    // An older shard would check a SERIALIZABLE transaction's reads only against commits after the snapshot that it got last.
+    if transaction.isSerializable, session.image.featureLevel < FeatureLevel.changingSnapshots {
+      return try await onNewestRows(body)
+    }
+    let own = transaction.snapshot
+    defer { if transaction.isRepeatableRead { transaction.snapshot = own } }
+    if transaction.isRepeatableRead {
+      transaction.snapshot = try await session.services.snapshots.take(scope.cancellation)
+    }
+    return try await transaction.reading(newest: false, body)
+  }
+
   /// pg_export_snapshot().
   package func exportSnapshot() async throws(SQLError) -> String {
     guard let transaction = session.transaction, transaction.savepoints.isEmpty else {

@@ -23,6 +23,8 @@ package struct WriteFragment {
   package var locksGaps: Bool
   /// See `ShardFragment.locksSearch`.
   package var locksSearch = false
+  /// See `ShardFragment.ignoresSnapshot`.
+  package var ignoresSnapshot = false
   /// See `ShardFragment.beganAt`.
   package var beganAt: Timestamp?
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
@@ -173,7 +175,7 @@ package struct WriteChunks {
       (fragment.movesRows, fragment.locksGaps, fragment.beganAt) = (source.movesRows, source.locksGaps, source.beganAt)
       (fragment.leavesPartition, fragment.locksSearch) = (source.leavesPartition, source.locksSearch)
       fragment.counting = source.fragment.counting
-      fragment.lockWait = source.lockWait
+      (fragment.lockWait, fragment.ignoresSnapshot) = (source.lockWait, source.ignoresSnapshot)
       if fragment.isWrite { fragment.keyParameters = source.fragment.keyParameters }
       if source.isLookup { fragment.unchangedStrength = source.strength }
       if let entries = source.fragment.tablets.first?.entries { fragment.indexedColumns = entries.tabletColumns }

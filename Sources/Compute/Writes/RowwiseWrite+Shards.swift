@@ -334,7 +334,7 @@ extension RowwiseWrite {
       }
       return try await apply(found.event.isEmpty ? [] : [found])
     }
-    throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+    throw SQLError.concurrentUpdate
   }
 }
 

@@ -61,7 +61,9 @@ struct SessionKeyAccess: KeyAccess {
 
   func rowsOfOneMoment(of query: BoundKeyStatement) async throws(SQLError) -> [[StoredValue]] {
     guard let transaction = session.transaction else { return try await rows(of: query) }
-    return try await transaction.reading(newest: false) { () throws(SQLError) in try await rows(of: query) }
+    return try await writes.transactions.onPresentSnapshot(transaction, scope) { () throws(SQLError) in
+      try await rows(of: query)
+    }
   }
 
   func splitKeys(of values: [[StoredValue]], in index: IndexDefinition) async throws(SQLError) -> [[StoredValue]]? {
@@ -99,6 +101,11 @@ struct SessionKeyAccess: KeyAccess {
         }
         return Set(outcome.rows?.rows ?? [])
       }
+      if isRepeatableRead, let parent = image.tables[key.referencedTableID],
+        image.movesRows(of: parent, keeping: key.referencedColumns), let query = writes.keyLookup(key, .see)
+      {
+        return try await lockInAnyPiece(keys, lookup, seenBy: query)
+      }
       let pieces = try await PieceFinder(writes.queries, scope).likelyPieces(of: keys, lookup)
       var found = try await send(fragments(for: keys, in: pieces, lookup))
       let missed = pieces.keys.sorted().map { keys[$0] }.filter { !found.contains($0) }
@@ -111,6 +118,21 @@ struct SessionKeyAccess: KeyAccess {
       }
       return found
     }
+  }
+
+  /// Locks the rows of those keys that the snapshot has, even if they have changed their pieces since. Throws 40001 if one is gone.
+  private func lockInAnyPiece(_ keys: [[StoredValue]], _ lookup: KeyLookup, seenBy query: KeyLookup)
+    async throws(AttemptFailure) -> Set<
+      [StoredValue]
+    >
+  {
+    var queries = fragments(for: keys, query)
+    for place in queries.indices { queries[place].kind = .query }
+    let visible = try await send(queries)
+    var locks = fragments(for: keys.filter(visible.contains), lookup)
+    for place in locks.indices { locks[place].ignoresSnapshot = true }
+    guard try await send(locks) == visible else { throw .failed(.concurrentUpdate) }
+    return visible
   }
 
   /// Waits for open transactions that have written one of the keys, and returns the keys that exist then. It keeps no lock.

@@ -96,7 +96,7 @@ struct SpeculativeInsert {
     if error.sqlState == .misplacedRow {
       guard isRepeated, session.transaction?.isRepeatableRead == true else { return }
       // The row in the way is younger than the snapshot.
-      throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+      throw SQLError.concurrentUpdate
     }
     // A row that has just come may be met in another of its keys first.
     guard error.sqlState == .uniqueViolation,

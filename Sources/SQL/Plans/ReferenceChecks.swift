@@ -150,6 +150,8 @@ package struct KeyLookup: Sendable {
   package enum Purpose: Sendable {
     /// Lock the row and return its key, if there is one.
     case find
+    /// The same without a lock.
+    case see
     /// Lock the row and return nothing.
     case lock
     /// Fail with 23503 if there is no row. Clients never see that error.
@@ -214,7 +216,7 @@ package struct KeyLookup: Sendable {
     let update = " SET \(touched) = \(touched) WHERE \(tests)"
     let parts: [SQLTemplate.Part]
     switch purpose {
-    case .find where isAtCopy: parts = [.text("SELECT \(values) FROM "), .table(0), .text(" WHERE \(tests)")]
+    case .find where isAtCopy, .see: parts = [.text("SELECT \(values) FROM "), .table(0), .text(" WHERE \(tests)")]
     case .lock where isAtCopy:
       parts = [.text("SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM "), .table(0), .text(" WHERE \(tests))")]
       return SQLTemplate(parts: parts, parameters: [], columnCount: 1)
@@ -230,7 +232,7 @@ package struct KeyLookup: Sendable {
         .text(" WHERE \(tests)) THEN 1 ELSE pg_raise('23503', 'a referenced row is missing') END"),
       ]
     }
-    return SQLTemplate(parts: parts, parameters: [], columnCount: purpose == .find ? names.count : 0)
+    return SQLTemplate(parts: parts, parameters: [], columnCount: purpose == .find || purpose == .see ? names.count : 0)
   }
 
   /// The fragments that look for these keys, and for each the indexes of its keys: its parameter rows. They return the

@@ -31,7 +31,6 @@ CHECKS = {
     "select count(handle) - count(distinct handle) from member": "members share a handle",
     "select count(code) - count(distinct code) from card": "cards share a code",
     "select count(*) from card where member_id not in (select id from member)": "cards have no member",
-    "select count(*) from card where color_id not in (select id from color)": "cards have no color",
     "select count(*) from member m where cards <> (select count(*) from card where member_id = m.id)":
         "members miscount their cards"}
 

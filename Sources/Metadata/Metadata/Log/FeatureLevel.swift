@@ -136,6 +136,8 @@ package enum FeatureLevel {
   package static let durableTablets: UInt32 = 30
   /// Records have digests of their requests and seal their secrets; permanent records have a tree; heads are signed.
   package static let audits: UInt32 = 30
+  /// Shards check the reads of a SERIALIZABLE transaction against the oldest snapshot that it has read.
+  package static let changingSnapshots: UInt32 = 30
 }
 
 extension Image {

@@ -36,6 +36,8 @@ struct TransactionReads {
   /// nil: they cannot be run again as they were.
   private(set) var statements: [Statement]? = []
   private var sizeBytes = 0
+  /// Covers the commits that all statements have seen. The check of a foreign key may read a later snapshot than the others.
+  var seen: Moment?
 
   /// - Parameter statement: nil if it has failed.
   mutating func add(_ statement: Statement?, of read: some Sequence<TabletID>) {
@@ -51,7 +53,7 @@ extension SQLiteEngine {
   /// Throws 40001 if what the transaction has read may not be true at its commit. Call it for one transaction at a time,
   /// and seal that one before the next.
   func checkSerializable(_ transaction: EngineTransaction, written: Set<TabletID>) async throws(SQLError) {
-    let read = transaction.reads.tablets
+    let (read, seen) = (transaction.reads.tablets, transaction.reads.seen ?? transaction.snapshot)
     let rivals = transactions.values.filter { $0.isRival(ofOneThatRead: read, wrote: written) }
     // A prepared one may wait for this transaction on another shard.
     guard rivals.allSatisfy(\.commitsAlone) else { throw .unserializable }
@@ -60,11 +62,11 @@ extension SQLiteEngine {
     guard
       read.allSatisfy({
         tablets[$0] != nil && !tabletLocks.table.fenced.contains($0)
-          && !history.hasDeparted($0, after: transaction.snapshot ?? .zero)
+          && !history.hasDeparted($0, after: seen ?? .zero)
       })
     else { throw .unserializable }
     let changed = read.filter { tablet in
-      history[tablet].map { transaction.snapshot?.covers($0.last) == false } ?? false
+      history[tablet].map { seen?.covers($0.last) == false } ?? false
     }
     guard !changed.isEmpty else { return }
     guard let statements = transaction.reads.statements, transaction.views.values.allSatisfy(\.own.definitions.isEmpty)
@@ -101,6 +103,9 @@ extension SQLiteEngine {
   ) async throws(EngineFailure) -> UInt64 {
     let marks = Dictionary(fragment.tabletIDs.map { ($0, transaction.visibleMark(of: $0)) }) { first, _ in first }
     var statement = TransactionReads.Statement(fragment: fragment, session: session, marks: marks)
+    if let snapshot = transaction.snapshot {
+      transaction.reads.seen = snapshot.common(transaction.reads.seen ?? snapshot)
+    }
     // It runs again after its request has ended.
     statement.session.noteError = nil
     let affected: UInt64

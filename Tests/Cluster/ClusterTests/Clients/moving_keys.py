@@ -59,6 +59,51 @@ for mover in movers:
 assert db.execute("select count(*) from wish").fetchone() == (0,)
 
 
+# The same for a child that is newer than the snapshot of the DELETE.
+other = connect(port)
+for number, level in enumerate(["repeatable read", "serializable"] * 10, 100):
+    other.execute(f"insert into product values ({number})")
+    db.execute(f"begin isolation level {level}; select count(*) from item")
+    other.execute(f"insert into item values ({number}, 1, null, {number})")
+    is_over.clear()
+    mover = pool.submit(keep_moving, lambda row=number: f"update item set cart = (cart * 31 + 7) % 1009 where id = {row}")
+    try:
+        assert state(db, f"delete from product where id = {number}") == "23503", level
+    finally:
+        is_over.set()
+    mover.result()
+    db.execute("rollback")
+
+# A child that was deleted since the snapshot does not keep its parent.
+db.execute("begin isolation level repeatable read; select count(*) from item")
+other.execute("delete from item where id >= 100")
+db.execute("delete from product where id >= 100; commit")
+
+# That check reads a later snapshot, which must not hide an earlier read's conflict.
+other.execute("insert into product values (100), (101)")
+db.execute("begin isolation level serializable; select count(*) from item")
+other.execute("insert into item values (100, 1, null, 100)")
+db.execute("delete from product where id = 101")
+assert state(db, "commit") == "40001"
+other.execute("delete from item where id = 100; delete from product where id >= 100")
+
+# A parent that has changed its piece since the snapshot is the same row. A deleted one is not, and a new one is not visible.
+db.execute("create table task (id int primary key, project int not null); create table note (task int references task)")
+db.execute("insert into task select g, g from generate_series(1, 8) g")
+split("task", "project")
+eventually("the index of task is readable", lambda: db.execute(readable).fetchone() == (4,))
+for change, tasks, expected in (
+    ("update task set project = project + 11", "1, 7", None),
+    ("delete from task where id = 8", "7, 8", "40001"),
+    ("insert into task values (9, 9)", "9, 9", "23503"),
+):
+    db.execute("begin isolation level repeatable read; select count(*) from task")
+    other.execute(change)
+    assert state(db, f"insert into note select generate_series({tasks})") == expected, change
+    db.execute("commit")
+assert state(other, "delete from task where id = 1") == "23503"
+
+
 def upsert(seed):
     link, chance = connect(port), random.Random(seed)
     values = [f"{1000 * seed + number}, {chance.randrange(1000)}, 'one'" for number in range(25)]
@@ -83,7 +128,7 @@ one.execute("create database shop")
 one.execute("create table shop.account (id int primary key, email varchar(20) unique, balance int)")
 one.execute("insert into shop.account values (1, 'old', 0)")
 split("shop.account", "id")
-eventually("the index of email is readable", lambda: db.execute(readable).fetchone() == (4,))
+eventually("the index of email is readable", lambda: db.execute(readable).fetchone() == (5,))
 one.execute("begin")
 one.execute("update shop.account set email = 'new' where id = 1")
 waiting = pool.submit(other.execute, "update shop.account set balance = 5 where email = 'new'")
