@@ -18,6 +18,22 @@ extension SQLWriter {
     return "SELECT \(outputList(query.columns)) FROM (\(result) LIMIT -1)" + (try limits(query))
   }
 
+  /// A queue's query, which tries the advisory locks of its rows in their order until it has enough; nil for other queries. SQLite
+  /// would lock all rows before it sorts them.
+  mutating func selectTryingLocksLast(_ given: Select, _ query: Query) throws(SQLError) -> SQLText? {
+    guard place == .compute, query.limit != nil, !query.orderBy.isEmpty, given.distinct == .no, !given.isGrouped,
+      !given.hasWindows, let conjuncts = given.condition?.conjuncts,
+      let test = TypedExpression.all(conjuncts.filter(\.triesAdvisoryLock))
+    else { return nil }
+    var (select, all) = (given, query)
+    (select.condition, select.targets) = (.all(conjuncts.filter { !$0.triesAdvisoryLock }), given.targets + [test])
+    (all.limit, all.offset) = (nil, nil)
+    guard let late = try LateTargets(select, query, rangeTable, isComputed: { replacements[$0] != nil }) else {
+      return nil
+    }
+    return try computing(late, of: select, over: all, testsLastTarget: true) + limits(query)
+  }
+
   /// The query with its costly columns computed only for the rows of the LIMIT; nil if it has none. SQLite computes them for each
   /// row that is among the first so far. Those are all rows if it meets them in the opposite order, as for the newest ones.
   mutating func selectWithCostlyTargets(_ select: Select, _ query: Query) throws(SQLError) -> SQLText? {
@@ -44,7 +60,12 @@ extension SQLWriter {
   }
 
   /// A SELECT of the targets, from a subquery with the order and the limits of `rows`.
-  private mutating func computing(_ late: LateTargets, of select: Select, over rows: Query) throws(SQLError) -> SQLText
+  ///
+  /// - Parameter testsLastTarget: the last target is no column, but a condition for the sorted rows.
+  private mutating func computing(
+    _ late: LateTargets, of select: Select, over rows: Query, testsLastTarget: Bool = false
+  )
+    throws(SQLError) -> SQLText
   {
     var (inner, first) = (select, rows)
     inner.targets = late.early
@@ -58,13 +79,18 @@ extension SQLWriter {
     let own = Set(select.from.flatMap(\.relations))
     replacements = replacements.filter { $0.key.relations.isDisjoint(with: own) }
     for (input, place) in late.inputs { replacements[input] = "\(source).c\(place + 1)" }
-    var columns: [SQLText] = []
+    var (columns, condition) = ([SQLText](), "" as SQLText)
     for (index, target) in select.targets.enumerated() {
       let value: SQLText =
         if let place = late.places[index] { "\(source).c\(place + 1)" } else { try expression(target) }
-      columns.append("\(value) AS c\(index + 1)")
+      if testsLastTarget, index == select.targets.count - 1 {
+        condition = " WHERE \(value)"
+      } else {
+        columns.append("\(value) AS c\(index + 1)")
+      }
     }
-    return "SELECT \(columns.joined(separator: ", ")) FROM (\(text)) AS \(source)"
+    if columns.isEmpty { columns = ["1 AS c1"] }
+    return "SELECT \(columns.joined(separator: ", ")) FROM (\(text)) AS \(source)\(condition)"
   }
 
   /// Gives the query's `count(*)` a filter that is always true, to tell it from that of a late subquery with variables.
@@ -87,5 +113,11 @@ extension SQLWriter {
 }
 
 extension TypedExpression {
+  fileprivate var triesAdvisoryLock: Bool {
+    contains(intoQueries: false) {
+      if case .call(let call) = $0 { call.signature.name.hasPrefix("pg_try_advisory_") } else { false }
+    }
+  }
+
   fileprivate var isWindow: Bool { if case .window = self { true } else { false } }
 }
