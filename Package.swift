@@ -324,7 +324,10 @@ let package = Package(
         tests("SQLParserTests", ["SQLParser"]),
         tests(
           "SQLPlanTests",
-          ["Metadata", "MySQLValues", "SQLParser", "SQLPlanner", "SQLTypes", "SQLite", "SystemCatalog", hashTrees]),
+          [
+            "Metadata", "MySQLValues", "SQLParser", "SQLPlanner", "SQLTree", "SQLTypes", "SQLite", "SystemCatalog",
+            hashTrees,
+          ]),
         tests("SQLiteTests", ["SQLite", "SQLTypes", "TestChance"]),
       ]),
     area(

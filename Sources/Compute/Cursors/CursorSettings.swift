@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import Plans
 import SQLRoutines
+import SQLTree
 import SQLTypes
 import SessionCore
 
@@ -9,16 +10,17 @@ import SessionCore
 @LoopActor
 package struct CursorSettings {
   /// nil: any setting.
-  private let names: [String]?
+  private let names: Set<String>?
   private let declared: EarlyEffects.Snapshot
 
   /// nil if the query reads no setting.
-  package init?(_ text: String, _ plan: PlanDependencies, _ session: SessionState) {
+  package init?(_ query: Statement?, _ plan: PlanDependencies, _ session: SessionState) {
     guard plan.readsSettings else { return nil }
-    let image = session.image
+    let (image, graph) = (session.image, session.callGraph)
     let views = plan.views.keys.compactMap { image.views[$0]?.query }
     let policies = plan.tables.keys.flatMap { image.attachments[$0] ?? [] }.compactMap { $0.policy?.condition }
-    names = SessionUse(of: [text] + views + policies, in: image).readSettings
+    let stored = views.map(graph.effects(ofQuery:)) + policies.map(graph.effects(ofExpression:))
+    names = SessionUse(of: [query.map { RoutineEffects($0) } ?? .unknown] + stored, in: graph).readSettings
     declared = EarlyEffects.Snapshot(session)
   }
 

@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import Plans
 import SQLRoutines
+import SQLTree
 import SQLTypes
 import SessionCore
 
@@ -36,7 +37,7 @@ package struct EarlyEffects {
   private let settings: Set<String>
   private let readSequences: [ObjectID]
   /// nil: they may have read any setting.
-  private var readSettings: [String]? = []
+  private var readSettings: Set<String>? = []
   /// Whether they may have changed something else, such as an advisory lock.
   private var changesSession = false
   /// Whether other statements use a table or setting that they have changed.
@@ -52,20 +53,20 @@ package struct EarlyEffects {
 
   package var changesTableOrSequence: Bool { !tables.isEmpty || !sequences.isEmpty }
 
-  mutating func note(_ statement: AnalyzedStatement, in image: Image) {
+  mutating func note(_ statement: AnalyzedStatement, in graph: CallGraph) {
     if statement.dependencies.tables.keys.contains(where: tables.contains) { isShared = true }
     guard !settings.isEmpty else { return }
-    let triggers = SessionUse(writing: statement.writes.flatMap { $0.affectedTables(in: image) }, in: image)
+    let triggers = SessionUse(writing: statement.writes.flatMap { $0.affectedTables(in: graph.image) }, in: graph)
     if statement.dependencies.readsSettings || triggers.readSettings?.contains(where: settings.contains) != false {
       isShared = true
     }
   }
 
-  /// The session does not hear of `current_setting`, so those reads are found in the loop's text.
-  package mutating func note(_ body: LoopBody, query text: String, in image: Image) {
-    let query = SessionUse(of: [text], writing: Array(tables), in: image)
+  /// The session does not hear of `current_setting`, so those reads are found in the loop's statements.
+  package mutating func note(_ body: LoopBody, query tree: Statement, in graph: CallGraph) {
+    let query = SessionUse(of: [RoutineEffects(tree)], writing: Array(tables), in: graph)
     (readSettings, changesSession) = (query.readSettings, query.mayChange)
-    if !settings.isEmpty, body.readSettings(in: image)?.contains(where: settings.contains) != false { isShared = true }
+    if !settings.isEmpty, body.readSettings(in: graph)?.contains(where: settings.contains) != false { isShared = true }
   }
 
   private func conflicts(with now: Snapshot) -> Bool {

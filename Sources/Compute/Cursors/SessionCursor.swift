@@ -94,7 +94,7 @@ package final class SessionCursor {
 
   package func note(_ statement: AnalyzedStatement) {
     let writes = statement.writes
-    if let session { earlyEffects?.note(statement, in: session.image) }
+    if let session { earlyEffects?.note(statement, in: session.callGraph) }
     if !earlyRoutines.isEmpty, !isCommitted { laterWrites.formUnion(writes) }
     if let locked = source as? any WatchedRows, let session { locked.note(writes, in: session.image) }
   }

@@ -38,14 +38,14 @@ struct ComputedValueCommands {
   func checkExpression(_ text: String, table: String, columns: [ColumnDefinition]) throws(SQLError) {
     try session.state.checkDomains(in: text, table: table, columns: columns)
     let (image, none) = (session.image, ObjectID(rawValue: 0))
-    guard !Mentions(text, in: image).functions.isEmpty else { return }
+    guard !session.state.callGraph.functions(reachedFromExpression: text).isEmpty else { return }
     let definition = TableDefinition(id: none, schemaID: none, name: table, ownerID: none, columns: columns)
     var pending = try session.state.alterationPlanner(image).routines(in: text, over: definition)
     var seen = Set(pending)
     while let id = pending.popLast() {
       guard let function = image.functions[id], function.isRoutine, !function.body.isEmpty else { continue }
-      let names = ProgramNames(try function.program())
-      if let relation = names.relations.first(where: { name in
+      let names = RoutineEffects(try function.program())
+      if let relation = names.relations.map(\.name).sorted().first(where: { name in
         name == table || image.schemas.keys.contains { image.relation(named: name, in: $0) != nil }
       }) {
         throw SQLError(
@@ -53,7 +53,9 @@ struct ComputedValueCommands {
           detail: "Function \(function.signature) reads \"\(relation)\".",
           hint: "Let a trigger store the value in an ordinary column.")
       }
-      pending += names.functions.flatMap { image.functions(named: $0) }.map(\.id).filter { seen.insert($0).inserted }
+      pending += names.functions.map(\.name).sorted().flatMap { image.functions(named: $0) }.map(\.id).filter {
+        seen.insert($0).inserted
+      }
     }
   }
 
@@ -140,24 +142,5 @@ extension TableAlteration {
       return before.indexes[index.id] == nil && !index.computedValues.isEmpty
         && (!retypedColumns.isEmpty || !members.contains(index.tableID))
     }
-  }
-}
-
-/// The relations and functions that a routine's statements name. Unlike `Mentions`, it takes no variable or alias for a table.
-private struct ProgramNames {
-  private(set) var relations: [String] = []
-  private(set) var functions: [String] = []
-  private var commonTables: [String] = [Program.assignedName]
-
-  init(_ program: Program) {
-    // Reflection reaches every kind of node, and its cost does not matter in DDL.
-    var pending: [Any] = [program]
-    while let node = pending.popLast() {
-      if let relation = node as? RelationName { relations.append(relation.name) }
-      if let table = node as? CommonTable { commonTables.append(table.name) }
-      if let call = node as? FunctionCall { functions += call.name.suffix(1) }
-      pending += Mirror(reflecting: node).children.map(\.value)
-    }
-    relations = relations.filter { !commonTables.contains($0) }
   }
 }

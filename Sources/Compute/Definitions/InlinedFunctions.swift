@@ -69,7 +69,7 @@ struct InlinedFunctions {
   }
 
   private func callsFunction(_ text: String, changedIn after: Image) -> Bool {
-    Mentions(text, in: session.image).functions.flatMap { Mentions.functions(reachedFrom: $0, in: session.image) }
+    session.state.callGraph.functions(reachedFromExpression: text)
       .contains { after.functions[$0.id]?.body != $0.body }
   }
 
@@ -195,7 +195,7 @@ struct InlinedFunctions {
   }
 
   private func mayCall(_ text: String) -> Bool {
-    text.contains("OPERATOR(") || !Mentions(text, in: session.image).functions.isEmpty
+    text.contains("OPERATOR(") || !session.state.callGraph.functions(reachedFromExpression: text).isEmpty
   }
 }
 

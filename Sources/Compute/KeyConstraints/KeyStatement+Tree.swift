@@ -8,7 +8,8 @@ extension KeyStatement {
   ///
   /// - Parameter parse: reads the expressions and the condition of an index.
   /// - Throws: an error with the cause `droppedConstraint` if the image does not have the constraint.
-  package func tree(in image: Image, parse: Planner.Parse) throws(SQLError) -> (tree: Statement, types: [UInt32]) {
+  package func tree(in image: Image, parse: any StoredSQLParser) throws(SQLError) -> (tree: Statement, types: [UInt32])
+  {
     switch subject {
     case .foreignKey(let id, let purpose):
       guard let reference = image.reference(id), let table = image.tables[reference.tableID],
@@ -74,7 +75,8 @@ extension KeyStatement {
   }
 
   private func tree(
-    _ purpose: IndexPurpose, _ index: IndexDefinition, _ table: TableDefinition, _ image: Image, _ parse: Planner.Parse
+    _ purpose: IndexPurpose, _ index: IndexDefinition, _ table: TableDefinition, _ image: Image,
+    _ parse: any StoredSQLParser
   ) throws(SQLError) -> Statement {
     func value(_ stored: IndexExpression) throws(SQLError) -> Expression {
       guard !stored.isComputed else { return .named(IndexValue.columnName(stored.valueNumber)) }

@@ -173,8 +173,8 @@ struct MySQLProgramCommands {
         .featureNotSupported, "this stored program needs feature level \(FeatureLevel.mysqlPrograms)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
-    let writes =
-      definition.assignsArguments || !program.words.isDisjoint(with: ["insert", "update", "delete", "replace", "call"])
+    let effects = RoutineEffects(program)
+    let writes = definition.assignsArguments || !effects.writtenRelations.isEmpty || effects.callsProcedure
     if definition.kind == .function, definition.isDeterministic == true, !writes { function.volatility = .stable }
     if let table = try definition.trigger.map({ trigger throws(SQLError) in
       try triggerTable(trigger, of: definition.name)

@@ -77,7 +77,7 @@ package struct CursorCommands {
       case .query(let plan) = analyzed.plan,
       plan.rowLocks != nil || !analyzed.dependencies.volatileRoutines.isEmpty
         || !analyzed.dependencies.advancedSequences.isEmpty
-        || analyzed.isVolatile && !Mentions(query.text, in: session.image).state.isEmpty,
+        || analyzed.isVolatile && !RoutineEffects(.select(tree)).onSession.isEmpty,
       try await bodyMayTell(analyzed.dependencies, plan.rowLocks != nil)
     else { return nil }
     if session.temporary.isOverdue {
@@ -134,7 +134,7 @@ package struct CursorCommands {
         if isVolatile, declaration.isHeld, session.isInBlock { cursor.earlyEffects = effects }
         cursor.earlyRoutines = analyzed.dependencies.volatileRoutines
       }
-      if !isLate { cursor.settings = CursorSettings(query.text, analyzed.dependencies, session) }
+      if !isLate { cursor.settings = CursorSettings(query.tree, analyzed.dependencies, session) }
       runner.cursors.byName[declaration.name] = cursor
     } catch {
       lasting.finish()

@@ -327,6 +327,8 @@ extension SessionState {
     return session
   }
 
+  package var callGraph: CallGraph { CallGraph(image, CatalogText.parse) }
+
   /// The catalog as the session's statements read it.
   package var catalogView: CatalogView {
     var view = CatalogView(image: image, session: info, parse: CatalogText.parse)

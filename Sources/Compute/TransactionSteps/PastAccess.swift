@@ -11,7 +11,8 @@ final class PastAccess {
   private let session: SessionState
   private let past: Image
   private let present: Image
-  private lazy var meaning = PastMeaning(past, present, roles: [session.login.id, session.ownRole.id, session.roleID])
+  private lazy var meaning = PastMeaning(
+    session.callGraph.on(past), present, roles: [session.login.id, session.ownRole.id, session.roleID])
 
   init(_ session: SessionState, _ past: Image) { (self.session, self.past, present) = (session, past, session.image) }
 
@@ -94,7 +95,7 @@ final class PastAccess {
   private func isUnchanged(_ id: ObjectID) -> Bool {
     past.views[id] == present.views[id] && past.functions[id] == present.functions[id]
       && past.attachments[id] == present.attachments[id]
-      && meaning.isUnchanged(past.views[id]?.query ?? past.functions[id]?.body ?? "")
+      && meaning.isUnchanged(id)
   }
 
   private func checkUsage(of schema: ObjectID, _ role: ObjectID) throws(SQLError) {
@@ -144,7 +145,9 @@ final class PastAccess {
     let (permissive, restrictive) = (conditions(present, arePermissive: true), conditions(past, arePermissive: false))
     return permissive.isSubset(of: conditions(past, arePermissive: true))
       && restrictive.isSubset(of: conditions(present, arePermissive: false))
-      && permissive.union(restrictive).allSatisfy { meaning.isUnchanged(String(decoding: $0, as: UTF8.self)) }
+      && permissive.union(restrictive).allSatisfy {
+        meaning.isUnchanged(condition: String(decoding: $0, as: UTF8.self))
+      }
   }
 
   private static func members(of table: ObjectID, _ image: Image) -> Set<ObjectID> {

@@ -1,18 +1,21 @@
 import Metadata
 import Plans
+import SQLTree
 
 /// Tells whether stored SQL still means what it meant at the moment of `kunlog.as_of`. It runs with the present functions, views and
-/// memberships. Bodies of functions are only text, so this follows names, and errs on the side of a change.
+/// memberships. Names are resolved only when the SQL runs, so this errs on the side of a change.
 struct PastMeaning {
-  private typealias Definition = (schema: Substring?, text: String, isChanged: Bool)
-
-  /// The past functions and views, by the first word of their names. Empty if nothing has changed.
-  private var definitions: [Substring: [Definition]] = [:]
+  private let graph: CallGraph
+  private var past: Image { graph.image }
+  /// The past functions and views that are different now.
+  private var changed: Set<ObjectID> = []
   /// The built-in functions and catalogs that may answer differently now.
-  private var changedBuiltins: Set<Substring> = []
+  private var changedBuiltins: Set<String> = []
 
   /// - Parameter roles: those as which the session acts.
-  init(_ past: Image, _ present: Image, roles: [ObjectID]) {
+  init(_ graph: CallGraph, _ present: Image, roles: [ObjectID]) {
+    self.graph = graph
+    let past = graph.image
     let hasSameRoles = roles.allSatisfy {
       past.roles(of: $0) == present.roles(of: $0) && past.inheritedRoles(of: $0) == present.inheritedRoles(of: $0)
         && past.roles[$0]?.isSuperuser == present.roles[$0]?.isSuperuser
@@ -21,33 +24,43 @@ struct PastMeaning {
     if !hasSameRoles || past.grants != present.grants {
       changedBuiltins.formUnion(PrivilegeQuestion.allCases.map { "has_\($0.rawValue)_privilege" })
     }
-    guard !changedBuiltins.isEmpty || past.functions != present.functions || past.views != present.views else { return }
-    let functions = past.functions.values.map { ($0.name, $0.schemaID, $0.body, present.functions[$0.id] != $0) }
-    let views = past.views.values.map { ($0.name, $0.schemaID, $0.query, present.views[$0.id] != $0) }
-    for (name, schemaID, text, isChanged) in functions + views {
-      let schema = Self.words(past.schemas[schemaID]?.name ?? "").last
-      definitions[Self.words(name).first ?? "", default: []].append((schema, text, isChanged))
-    }
+    guard past.functions != present.functions || past.views != present.views else { return }
+    changed.formUnion(past.functions.values.filter { present.functions[$0.id] != $0 }.map(\.id))
+    changed.formUnion(past.views.values.filter { present.views[$0.id] != $0 }.map(\.id))
   }
 
-  func isUnchanged(_ sql: String) -> Bool {
-    guard !definitions.isEmpty || !changedBuiltins.isEmpty else { return true }
-    var (pending, seen) = ([sql], Set([sql]))
-    while let words = pending.popLast().map(Self.words) {
-      guard changedBuiltins.isDisjoint(with: words) else { return false }
-      for (previous, word) in zip([""] + words, words) {
-        guard let named = definitions[word] else { continue }
-        let qualified = named.filter { $0.schema == previous }
-        for definition in qualified.isEmpty ? named : qualified {
-          if definition.isChanged { return false }
-          if seen.insert(definition.text).inserted { pending.append(definition.text) }
-        }
+  private var hasChanges: Bool { !changed.isEmpty || !changedBuiltins.isEmpty }
+
+  /// For the SQL of a view or a function.
+  func isUnchanged(_ id: ObjectID) -> Bool { !hasChanges || isUnchanged(effects(of: id)) }
+
+  func isUnchanged(condition: String) -> Bool { !hasChanges || isUnchanged(graph.effects(ofExpression: condition)) }
+
+  private func isUnchanged(_ first: RoutineEffects) -> Bool {
+    var (pending, seen) = ([first], Set<ObjectID>())
+    while let next = pending.popLast() {
+      let names = next.functions.union(next.relations)
+      guard !next.runsUnknownSQL, changedBuiltins.isDisjoint(with: names.map { $0.name.lowercased() }) else {
+        return false
+      }
+      let views = graph.relations(next.relations).compactMap { past.views[$0] }.map { ($0.id, $0.name, $0.schemaID) }
+      let functions = graph.functions(calledBy: next).map { ($0.id, $0.name, $0.schemaID) }
+      for (id, name, schemaID) in views + functions {
+        let schemas = names.filter { $0.name == name }.map(\.schema)
+        guard schemas.isEmpty || schemas.contains(where: { mayName($0, schemaID) }) else { continue }
+        if changed.contains(id) { return false }
+        if seen.insert(id).inserted { pending.append(effects(of: id)) }
       }
     }
     return true
   }
 
-  private static func words(_ text: String) -> [Substring] {
-    text.lowercased().split { !$0.isLetter && !$0.isNumber && $0 != "_" }
+  private func mayName(_ schema: String?, _ id: ObjectID) -> Bool {
+    schema == nil || schema == "pg_temp" || schema == past.schemas[id]?.name
+  }
+
+  private func effects(of id: ObjectID) -> RoutineEffects {
+    past.views[id].map { graph.effects(ofQuery: $0.query) } ?? past.functions[id].map(graph.effects(of:))
+      ?? RoutineEffects()
   }
 }

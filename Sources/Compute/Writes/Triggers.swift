@@ -30,7 +30,7 @@ package struct Triggers {
       if session.routines.isKeyAction, image.mysqlOrder(of: $0) != nil { return false }
       return event != .update || trigger.columns.isEmpty
         || trigger.columns.contains { columns.contains($0) || isRecomputed($0, of: relation, assigning: columns) }
-    }.compactMap { ArmedTrigger($0, on: relation, event, rowType: rowType, image) }
+    }.compactMap { ArmedTrigger($0, on: relation, event, rowType: rowType, session.callGraph) }
   }
 
   /// Whether UPDATE OF counts a generated column as assigned. A BEFORE trigger could change any of its inputs.

@@ -173,13 +173,16 @@ package struct PlanDependencies: Sendable, Hashable {
   }
 
   /// Notes a call that is not inlined.
-  package mutating func runs(_ function: FunctionDefinition, in image: Image) {
+  package mutating func runs(_ function: FunctionDefinition, in graph: CallGraph) {
     runsRoutines = true
     if function.volatility == .stable { runsStableRoutines = true }
-    for reached in Mentions.functions(reachedFrom: function, in: image) {
-      functions[reached.name] = image.functions(named: reached.name)
-      if reached.readsSettings { readsSettings = true }
-      if reached.volatility == .volatile { volatileRoutines.insert(reached.id) }
+    for reached in graph.functions(reachedFrom: function) {
+      functions[reached.name] = graph.image.functions(named: reached.name)
+      if graph.readsSettings(reached) { readsSettings = true }
+      // Dynamic SQL may call a VOLATILE function.
+      if reached.volatility == .volatile || reached.volatility == .stable && graph.effects(of: reached).hidesCalls {
+        volatileRoutines.insert(reached.id)
+      }
     }
   }
 

@@ -1,3 +1,5 @@
+import SQLTypes
+
 /// The planner's optional steps. None changes an answer, which tests check by switching each off.
 package enum Rule: String, CaseIterable, Sendable {
   case trimColumns = "trim_columns"
@@ -26,6 +28,17 @@ package enum Rule: String, CaseIterable, Sendable {
   case probeExtremes = "probe_extremes"
 
   package var settingName: String { "kunlog.enable_" + rawValue }
+
+  fileprivate static let bySettingName = allCases.map { (name: $0.settingName, rule: $0) }
+
+  /// The default would hash the name.
+  package func hash(into hasher: inout Hasher) { hasher.combine(number) }
+
+  package func _rawHashValue(seed: Int) -> Int { QuickHash.of(UInt64(number), seed: seed) }
+
+  package static func == (left: Rule, right: Rule) -> Bool { left.number == right.number }
+
+  private var number: UInt8 { unsafeBitCast(self, to: UInt8.self) }
 
   package var summary: String {
     switch self {
@@ -60,5 +73,5 @@ package enum Rule: String, CaseIterable, Sendable {
 
 extension SessionInfo {
   /// The rules that the session has not switched off.
-  package var rules: Set<Rule> { Set(Rule.allCases.filter { settings[$0.settingName] != "off" }) }
+  package var rules: Set<Rule> { Set(Rule.bySettingName.filter { settings[$0.name] != "off" }.map(\.rule)) }
 }

@@ -17,7 +17,7 @@ package struct QueryParts {
 
   package init(of query: Query, _ rangeTable: RangeTable) {
     var parts = self
-    var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
+    let walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
     walker.onQuery = {
       if $0.limit != nil { parts.hasLimit = true }
       guard case .select(let select) = $0.body else { return }

@@ -1,7 +1,9 @@
 import SQLTypes
 
 /// Visits a query and everything in it: subqueries in expressions and FROM, common tables, function arguments.
-package struct QueryWalker {
+///
+/// A class, because each closure of a walk would copy a struct.
+package final class QueryWalker {
   package let rangeTable: RangeTable
   /// Called for each top-level expression of a clause.
   package var onExpression: (TypedExpression) -> Void = { _ in }
@@ -45,7 +47,7 @@ package struct QueryWalker {
   private static func outerRelations(_ rangeTable: RangeTable, _ walk: (QueryWalker) -> Void) -> Set<Int> {
     var named: Set<Int> = []
     var own: Set<Int> = []
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onQuery = { own.insert($0.outputRelation) }
     walker.onRelation = { own.insert($0) }
     walker.onExpression = { expression in
@@ -73,7 +75,8 @@ extension Query {
     guard rangeTable.entries.contains(where: { if case .commonTable = $0.source { true } else { false } }) else {
       return [:]
     }
-    var (walker, tables) = (QueryWalker(rangeTable: rangeTable), [Int: CommonTableQuery]())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var tables: [Int: CommonTableQuery] = [:]
     walker.onQuery = { for table in $0.commonTables { tables[table.id] = table } }
     walker.walk(self)
     return tables
@@ -83,7 +86,7 @@ extension Query {
   package func withoutUnusedTables(_ rangeTable: RangeTable) -> Query {
     guard !commonTables.isEmpty else { return self }
     var used: Set<Int> = []
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onRelation = { if case .commonTable(let id) = rangeTable[$0].source { used.insert(id) } }
     var result = self
     result.commonTables = []
@@ -100,7 +103,7 @@ extension RangeTable {
   /// The columns of these relations that the expressions name, also in their subqueries; each once.
   package func columns(in expressions: [TypedExpression], of relations: Set<Int>) -> [TypedExpression] {
     var found: [TypedExpression] = []
-    var walker = QueryWalker(rangeTable: self)
+    let walker = QueryWalker(rangeTable: self)
     walker.onExpression = { expression in
       expression.visit(intoQueries: false) {
         if case .column(let id, _, _) = $0, relations.contains(id) { found.append($0) }

@@ -3,7 +3,8 @@ extension RangeTable {
   ///
   /// - Parameter query: must satisfy `canCopy`.
   package mutating func copy(_ query: Query) -> Query {
-    var (walker, originals) = (QueryWalker(rangeTable: self), [Int]())
+    let walker = QueryWalker(rangeTable: self)
+    var originals: [Int] = []
     walker.onRelation = { originals.append($0) }
     walker.walk(query)
     var (ids, calls) = ([Int: Int](), [ObjectIdentifier: TypedExpression]())
@@ -38,7 +39,8 @@ extension RangeTable {
 
   /// False if the query has WITH, a function in FROM that depends on rows, an effect, or a volatile subquery, which must run only once.
   package func canCopy(_ query: Query) -> Bool {
-    var (walker, isPossible) = (QueryWalker(rangeTable: self), true)
+    let walker = QueryWalker(rangeTable: self)
+    var isPossible = true
     walker.onQuery = { if !$0.commonTables.isEmpty || $0 != query && $0.isVolatile(self) { isPossible = false } }
     walker.onExpression = { if $0.mustStayLocal { isPossible = false } }
     walker.onRelation = {

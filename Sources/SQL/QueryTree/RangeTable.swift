@@ -147,7 +147,8 @@ package struct RangeTable {
   /// Appends hidden columns, which names do not find.
   package mutating func extend(_ id: Int, with columns: [Column]) { entries[id].columns += columns }
 
-  package subscript(id: Int) -> Entry { entries[id] }
+  /// It lends the entry: a copy would take nine retains.
+  package subscript(id: Int) -> Entry { _read { yield entries[id] } }
 }
 
 extension VirtualRelation {

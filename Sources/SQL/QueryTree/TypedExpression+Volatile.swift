@@ -99,7 +99,7 @@ extension Query {
   /// Whether it or a query in it calls a volatile function.
   package func isVolatile(_ rangeTable: RangeTable) -> Bool {
     var found = false
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onExpression = { if !found, $0.isVolatile { found = true } }
     walker.walk(self)
     return found

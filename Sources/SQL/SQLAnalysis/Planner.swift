@@ -6,14 +6,11 @@ import SQLTypes
 ///
 /// All stages read its fields. The last one, `SQLPlanner`, adds the methods that plan.
 package struct Planner: Sendable {
-  /// Parses SQL text: views and column defaults, which the catalog stores as text.
-  package typealias Parse = @Sendable (String) throws(SQLError) -> [ParsedStatementText]
-
   package var image: Image
   package var session: SessionInfo
   /// The functions that statements can call. Those of views and defaults must be among them.
   package var functions: FunctionCatalog
-  package var parse: Parse
+  package var parse: any StoredSQLParser
   /// For plans that route rows by expressions.
   package var evaluate: Evaluate?
   /// Whether the analysis refuses the schemas that the session's role may not use. Each execution checks them too.
@@ -47,13 +44,15 @@ package struct Planner: Sendable {
 
   package init(
     image: Image, session: SessionInfo, functions: FunctionCatalog, indexFacts: any IndexFacts.Type,
-    parse: @escaping Parse
+    parse: any StoredSQLParser
   ) {
     (self.image, self.session, self.functions) = (image, session, functions)
     (self.indexFacts, self.parse) = (indexFacts, parse)
   }
 
   package var names: SessionNames { SessionNames(image: image, session: session) }
+
+  package var callGraph: CallGraph { CallGraph(image, parse) }
 
   /// That of a statement or of a routine's expression.
   package var purpose: Analyzer.Purpose {

@@ -85,7 +85,7 @@ struct LocalPlanner {
     var writer = shards.with(rangeTable).writer(
       for: &written, at: .compute, tables: tables, usedColumns: parts.usedColumns)
     writer.replayedSites = replayedSites
-    if parts.isVolatile { writer.unrepeatableCalls = UnrepeatableCalls(image: shards.image) }
+    if parts.isVolatile { writer.unrepeatableCalls = UnrepeatableCalls(shards.paths.planner.callGraph) }
     let text = try writer.query(written)
     var plan = LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
     if hasSteps { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }

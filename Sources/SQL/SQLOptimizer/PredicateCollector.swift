@@ -33,7 +33,7 @@ struct PredicateCollector {
     (self.rangeTable, self.rules) = (rangeTable, rules)
     var (selects, tables, uses) = ([Select](), [CommonTableQuery](), [Int: Int]())
     var (seen, hasRepeats) = (Set<Int>(), false)
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onQuery = {
       tables += $0.commonTables
       if case .select(let select) = $0.body { selects.append(select) }
@@ -229,7 +229,8 @@ struct PredicateCollector {
 extension Query {
   /// See `PredicateCollector.shared`. The relations within a subquery with LIMIT do not count: no reader changes its rows.
   func sharedRelations(_ rangeTable: RangeTable) -> Set<Int> {
-    var (walker, uses) = (QueryWalker(rangeTable: rangeTable), [Int: Int]())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var uses: [Int: Int] = [:]
     walker.onRelation = { uses[$0, default: 0] += 1 }
     walker.walk(self)
     var shared = Set(uses.filter { $0.value > 1 }.keys)

@@ -13,7 +13,8 @@ extension SQLTemplate {
       key.parts.contains { $0.column == column + 1 } && table.columns[column].type.isEqualOnlyToItself
     }
     guard !fixed.isEmpty else { return }
-    var (walker, uses) = (QueryWalker(rangeTable: rangeTable), 0)
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var uses = 0
     walker.onRelation = { if $0 == id { uses += 1 } }
     walker.walk(query)
     if uses == 1 { setKeyParameters(fixed, of: table, on: tablets, image) }

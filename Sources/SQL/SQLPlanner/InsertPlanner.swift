@@ -530,7 +530,7 @@ extension InsertSlot {
 extension Query {
   fileprivate func usesSequence(_ rangeTable: RangeTable) -> Bool {
     var found = false
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onExpression = { if $0.usesSequence { found = true } }
     walker.walk(self)
     return found

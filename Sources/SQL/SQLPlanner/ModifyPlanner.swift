@@ -219,7 +219,7 @@ struct ModifyPlanner {
     func isFixed(_ value: TypedExpression) -> Bool {
       guard value.relations.isEmpty else { return false }
       return !value.isVolatile
-        || !UnrepeatableCalls.occur(in: value, routines: UnrepeatableCalls(image: analyzer.planner.image))
+        || !UnrepeatableCalls.occur(in: value, routines: UnrepeatableCalls(analyzer.planner.callGraph))
     }
     for case .call(let call) in condition?.conjuncts ?? [] where call.signature.name == "=" && call.arguments.count == 2
     {
@@ -370,9 +370,9 @@ struct ModifyPlanner {
     else { return false }
     if case .constant(.integer(...1), _)? = limit?.unwrapped { return false }
     if orderBy.isEmpty, !analyzer.changing.variables.isEmpty, condition.usesVariable { return true }
-    let image = analyzer.planner.image
     return (orderBy.isEmpty || action.event == .delete && followsKey)
-      && ProgramReach(of: rows.volatileRoutines(in: condition), in: image).tables.contains(table.id)
+      && ProgramReach(of: rows.volatileRoutines(in: condition), in: analyzer.planner.callGraph).tables.contains(
+        table.id)
   }
 
   /// See `SkippedRowChecks`. A rule may replace the update.
@@ -395,7 +395,7 @@ struct ModifyPlanner {
     {
       $0.firing != "D" && $0.kind.contains(.delete) && !(givesKey && $0.kind.contains(.before))
     }
-    let reach = ProgramReach(of: triggers.map(\.functionID), in: image, areTriggers: true)
+    let reach = ProgramReach(of: triggers.map(\.functionID), in: analyzer.planner.callGraph)
     guard reach.tables.contains(table.id) else { return }
     for key in image.keysLeadingBack(to: table.id) where key.options.onDelete == .setNull {
       let nulled = key.columns.map { $0 - 1 }

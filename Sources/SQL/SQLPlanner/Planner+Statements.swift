@@ -3,7 +3,7 @@ import SQLTree
 import SQLTypes
 
 extension Planner {
-  package init(image: Image, session: SessionInfo, functions: FunctionCatalog = .planning, parse: @escaping Parse) {
+  package init(image: Image, session: SessionInfo, functions: FunctionCatalog = .planning, parse: any StoredSQLParser) {
     self.init(image: image, session: session, functions: functions, indexFacts: IndexedTable.self, parse: parse)
   }
 
@@ -174,9 +174,9 @@ extension Planner {
     var analyzed = try usualPlan()
     if statement.mysqlMode != nil {
       let isInTurn = mayGoByRow && analyzed.writesInTurnInMySQL(statement)
-      changing = ChangingValues(of: statement, analyzed, variableUses, writesInTurn: isInTurn, in: image)
+      changing = ChangingValues(of: statement, analyzed, variableUses, writesInTurn: isInTurn, in: callGraph)
       let shared = variableUses.changed(
-        by: analyzed.dependencies.called.union(image.triggerFunctions(of: analyzed.writes.map(\.table))), in: image)
+        by: analyzed.dependencies.called.union(image.triggerFunctions(of: analyzed.writes.map(\.table))), in: callGraph)
       if !shared.isEmpty { frozenVariables = frozenReads(of: shared, in: statement, parameterTypes, byRow: mayGoByRow) }
       if changing != ChangingValues() || !shared.isEmpty { analyzed = try usualPlan() }
       if changing.needsSteps || analyzed.readsEarlierRows(statement) { needsSteps = true }

@@ -9,7 +9,7 @@ extension WriteAnalyzer {
     if let parameter = value.planParameter ?? directCall(value) { return parameter }
     if let sequence = plainSequence(value) { return .nextValue(sequence) }
     var readsTables = false
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     let table = analyzer.rangeTable
     walker.onRelation = { id in
       switch table[id].source {

@@ -35,7 +35,7 @@ package struct FirstReadings: Sendable {
     {
       return first.settings == present ? nil : first.settings
     }
-    let tables = Mentions(sql.text, in: image).relations.map { ($0, image.tables[$0]?.version) }
+    let tables = planner.callGraph.relations(RoutineEffects([sql]).relations).map { ($0, image.tables[$0]?.version) }
     readings[key] = Reading(settings: present, searchPath: path, body: function.body, tables: tables)
     return nil
   }

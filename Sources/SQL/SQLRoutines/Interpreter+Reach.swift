@@ -3,32 +3,28 @@ import SQLPlanner
 import SQLTree
 import SQLTypes
 
-// What routines can see, judged by the names in their bodies. In doubt, everything.
+// What routines can see, by the `RoutineEffects` of their bodies. In doubt, everything.
 extension Interpreter {
-  private static let writingWords: Set = ["insert", "update", "delete", "replace", "merge"]
-  private static let tableWords = writingWords.union([
-    "select", "execute", "perform", "call", "table", "open", "do", "for", "from",
-  ])
-
   /// Whether these triggers can run for many rows before the first is written, as none of them looks at a table.
   package func seeOnlyTheirRow(_ triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
     for armed in triggers {
       let routine = try routine(of: armed)
-      if armed.conditionMayRead || reachesTables(routine.program) { return false }
-      if routine.program.runsUnknownSQL || !mentions(of: routine).functions.isEmpty { return false }
+      guard !armed.conditionMayRead, !reachesTables(routine),
+        routine.effects.onSession.isDisjoint(with: [.readsSequence, .changesSetting])
+      else { return false }
     }
     return true
   }
 
-  func reachesTables(_ program: Program) -> Bool {
-    !program.words.isDisjoint(with: Self.tableWords) || callsRoutines(program)
+  private func reachesTables(_ routine: Routine) -> Bool {
+    !routine.effects.relations.isEmpty || routine.effects.runsUnknownSQL || callsRoutines(routine)
   }
 
-  func dependsOnRole(_ program: Program) -> Bool { reachesTables(program) || program.words.contains("current_user") }
-
-  private func callsRoutines(_ program: Program) -> Bool {
-    program.words.contains { !planner.image.functions(named: $0).isEmpty }
+  func dependsOnRole(_ routine: Routine) -> Bool {
+    reachesTables(routine) || routine.effects.calls("current_user") || !routine.effects.onSession.isEmpty
   }
+
+  func callsRoutines(_ routine: Routine) -> Bool { !planner.callGraph.functions(calledBy: routine.effects).isEmpty }
 
   /// Whether one of the functions can tell which rows a statement has written so far. That includes sharing a table with the
   /// triggers that run between the rows.
@@ -82,16 +78,12 @@ extension Interpreter {
     return try state(of: uses).contains(.changesSequence)
   }
 
-  func state(of uses: Set<Use>) throws(SQLError) -> Mentions.State {
-    var state: Mentions.State = []
+  func state(of uses: Set<Use>) throws(SQLError) -> SessionEffects {
+    var state: SessionEffects = []
     for use in uses where planner.image.functions[use.id]?.body.isEmpty == false {
-      state.formUnion(mentions(of: try routine(use.id)).state)
+      state.formUnion(try routine(use.id).effects.onSession)
     }
     return state
-  }
-
-  private func mentions(of routine: Routine) -> Mentions {
-    Mentions(routine.function.body, words: routine.program.words, in: planner.image)
   }
 
   /// All that the functions may use; nil if it cannot be known.
@@ -135,7 +127,14 @@ extension Interpreter {
   }
 
   private func calls(in expressions: [String]) -> [Use] {
-    expressions.flatMap { Mentions($0, in: planner.image).functions }.map { Use(id: $0.id, writes: false) }
+    expressions.flatMap { uses(in: planner.callGraph.effects(ofExpression: $0)) }
+  }
+
+  func uses(in effects: RoutineEffects) -> [Use] {
+    let graph = planner.callGraph
+    let read = graph.functions(calledBy: effects).map(\.id) + graph.relations(effects.relations)
+    return read.map { Use(id: $0, writes: false) }
+      + graph.relations(effects.writtenRelations).map { Use(id: $0, writes: true) }
   }
 
   func defaultExpression(of column: ColumnDefinition) -> String? {
@@ -147,47 +146,10 @@ extension Interpreter {
   }
 
   private func uses(of function: FunctionDefinition) throws(SQLError) -> [Use]? {
-    let routine = try routine(function.id)
-    let (mentions, words) = (mentions(of: routine), routine.program.words)
-    guard !routine.program.runsUnknownSQL, !mentions.state.contains(.readsSequence) else { return nil }
-    let called =
-      mentions.functions.map { Use(id: $0.id, writes: false) }
-      + calls(in: function.arguments.compactMap(\.defaultExpression))
-    guard !words.isDisjoint(with: Self.tableWords) else { return called }
-    // The words of MySQL's dialect have lost their letter case.
-    guard !function.isMySQL else { return nil }
-    return called + mentions.relations.map { Use(id: $0, writes: !words.isDisjoint(with: Self.writingWords)) }
-  }
-}
-
-extension Mentions.State {
-  func conflicts(with other: Self) -> Bool { !isEmpty && !other.isEmpty && union(other).contains(.changes) }
-}
-
-extension Program {
-  /// Whether its words do not tell what it uses: it has dynamic SQL, or a statement such as SET, TRUNCATE or other DDL.
-  fileprivate var runsUnknownSQL: Bool {
-    if words.contains("execute") { return true }
-    switch body {
-    case .procedural(let step, _): return Self.isUnknown(step)
-    case .statements(let all): return all.contains { Self.isUnknown($0.tree) }
-    }
-  }
-
-  private static func isUnknown(_ step: Step) -> Bool {
-    switch step.action {
-    case .block(_, _, let body, let handlers, _): (body + handlers.flatMap(\.body)).contains(where: isUnknown)
-    case .choice(let branches, let otherwise): (branches.flatMap(\.body) + (otherwise ?? [])).contains(where: isUnknown)
-    case .loop(_, _, let body): body.contains(where: isUnknown)
-    case .run(.query(let sql), _, _): isUnknown(sql.tree)
-    default: false
-    }
-  }
-
-  static func isUnknown(_ tree: Statement) -> Bool {
-    switch tree {
-    case .select, .insert, .update, .delete, .merge, .call, .notify: false
-    default: true
-    }
+    let effects = try routine(function.id).effects
+    guard !effects.runsUnknownSQL, !effects.onSession.contains(.readsSequence) else { return nil }
+    // MySQL's statements also change the session's counts of rows, its last id and its warnings.
+    guard !function.isMySQL || effects.relations.isEmpty else { return nil }
+    return uses(in: effects) + calls(in: function.arguments.compactMap(\.defaultExpression))
   }
 }

@@ -21,7 +21,9 @@ package final class ArmedTrigger: Sendable {
   /// Whether it is an AFTER trigger whose WHEN could have another result by the time that the trigger runs.
   package var isDecidedAtWrite: Bool { conditionUsesState && trigger.kind.moment == .row }
 
-  package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, rowType: SQLType, _ image: Image) {
+  package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, rowType: SQLType, _ calls: CallGraph)
+  {
+    let image = calls.image
     guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id)
     else { return nil }
     (self.id, self.trigger, self.relation) = (attachment.id, trigger, id)
@@ -30,7 +32,7 @@ package final class ArmedTrigger: Sendable {
     reordered = isReordered ? image.tables[id] : nil
     self.rowType = (isReordered ? image.rowType(of: id) : nil) ?? rowType
     (name, conditionMayRead) = (attachment.name, attachment.conditionMayRead(in: image))
-    conditionUsesState = conditionMayRead || !Mentions(trigger.condition, in: image).state.isEmpty
+    conditionUsesState = conditionMayRead || !calls.effects(ofExpression: trigger.condition).onSession.isEmpty
     let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {
       Value(.text($0), .name)
     }

@@ -70,7 +70,7 @@ package final class Interpreter {
     }
     let caller = caller.flatMap { planner.image.roles[$0]?.name == planner.session.user ? nil : $0 }
     if let caller { try checkExecute(function, as: caller) } else { try checkExecute(function) }
-    let enters = caller != nil && !function.isSecurityDefiner && dependsOnRole(routine.program)
+    let enters = caller != nil && !function.isSecurityDefiner && dependsOnRole(routine)
     if enters, let caller {
       var defined = function
       (defined.ownerID, defined.traits["security"]) = (caller, "definer")

@@ -13,29 +13,27 @@ package struct LoopBody: Sendable {
   let isGuarded: Bool
 
   /// The settings that it may read; nil if they are not known.
-  package func readSettings(in image: Image) -> [String]? {
-    let effects = LoopEffects(self)
-    return effects.isKnown ? SessionUse(of: effects.statements.map(\.text), in: image).readSettings : nil
+  package func readSettings(in graph: CallGraph) -> Set<String>? {
+    let loop = LoopEffects(self)
+    return loop.isKnown ? SessionUse(of: [RoutineEffects(loop.statements)], in: graph).readSettings : nil
   }
 }
 
-/// How SQL text and the functions that it calls may use the session's state.
+/// How SQL and the functions that it calls may use the session's state.
 package struct SessionUse {
   /// nil if their names are not known.
-  package let readSettings: [String]?
-  package let mayChange: Bool
+  package private(set) var readSettings: Set<String>? = []
+  package private(set) var mayChange = false
 
   /// - Parameter tables: those whose triggers count too.
-  package init(of texts: [String] = [], writing tables: [ObjectID] = [], in image: Image) {
-    var (pending, seen, all) = (texts, Set<ObjectID>(), "")
-    pending += tables.flatMap { image.triggers(of: $0) }.compactMap(\.trigger).compactMap {
-      image.functions[$0.functionID]?.body
+  package init(of effects: [RoutineEffects] = [], writing tables: [ObjectID] = [], in graph: CallGraph) {
+    var seen = Set(graph.image.triggerFunctions(of: tables))
+    var pending = effects + seen.compactMap { graph.image.functions[$0] }.map(graph.effects(of:))
+    while let next = pending.popLast() {
+      readSettings = next.readSettings.flatMap { readSettings?.union($0) }
+      if next.onSession.contains(.changes) { mayChange = true }
+      pending += graph.functions(calledBy: next).filter { seen.insert($0.id).inserted }.map(graph.effects(of:))
     }
-    while let text = pending.popLast() {
-      all += text + ";"
-      pending += Mentions(text, in: image).functions.filter { seen.insert($0.id).inserted }.map(\.body)
-    }
-    (readSettings, mayChange) = (FrozenReads.settings(readIn: all), Mentions(all, in: image).state.contains(.changes))
   }
 }
 
@@ -49,7 +47,7 @@ private struct LoopEffects {
   init(_ body: LoopBody) {
     mayExit = body.isGuarded
     add(body.steps, body.program)
-    if statements.contains(where: { Program.isUnknown($0.tree) }) { isKnown = false }
+    if RoutineEffects(statements).runsUnknownSQL { isKnown = false }
   }
 
   private mutating func add(_ steps: [Program.Step], _ program: Program) {
@@ -175,11 +173,12 @@ extension Interpreter {
     _ body: LoopBody, of query: NestedStatement, _ dependencies: PlanDependencies, locksRows: Bool
   ) throws(SQLError) -> Bool {
     let (effects, image) = (LoopEffects(body), planner.image)
-    guard effects.isKnown, let own = try reach(from: effects.statements.flatMap { uses(in: $0) }),
+    let named = RoutineEffects(effects.statements)
+    guard effects.isKnown, let own = try reach(from: uses(in: named)),
       let called = try reach(of: dependencies.called.union(dependencies.volatileRoutines))
     else { return true }
-    let ownState = try fullState(of: own, effects.statements.map(\.text))
-    var queryState = try fullState(of: called, [query.text])
+    let ownState = try fullState(of: own, named)
+    var queryState = try fullState(of: called, RoutineEffects(query.tree))
     if !dependencies.advancedSequences.isEmpty || !dependencies.views.isEmpty {
       queryState.formUnion([.reads, .changes])
     }
@@ -189,7 +188,7 @@ extension Interpreter {
     if effects.mayExit, queryState.contains(.changes) || !dependencies.volatileRoutines.isEmpty { return true }
     // The client sees the order of messages.
     for use in called where image.functions[use.id]?.body.isEmpty == false {
-      if try !routine(use.id).program.words.isDisjoint(with: ["raise", "notify"]) { return true }
+      if try routine(use.id).effects.sendsMessages { return true }
     }
     guard locksRows else { return false }
     var row: LoopRow?
@@ -205,10 +204,10 @@ extension Interpreter {
     var first: [Use] = []
     for sql in effects.statements {
       guard let row, row.isOnlyTarget(of: sql) else {
-        first += uses(in: sql)
+        first += uses(in: RoutineEffects([sql]))
         continue
       }
-      first += uses(in: sql).map { Use(id: $0.id, writes: false) }
+      first += uses(in: RoutineEffects([sql])).map { Use(id: $0.id, writes: false) }
       let family = planner.image.family(of: row.table.id).map(\.id)
       for id in family {
         guard let next = try uses(following: Use(id: id, writes: true)) else { return nil }
@@ -219,17 +218,10 @@ extension Interpreter {
     return try reach(from: first)
   }
 
-  private func uses(in sql: Program.SQL) -> [Use] {
-    let mentions = Mentions(sql.text, in: planner.image)
-    let writes = if case .select(let query) = sql.tree { query.with != nil } else { true }
-    return mentions.functions.map { Use(id: $0.id, writes: false) }
-      + mentions.relations.map { Use(id: $0, writes: writes) }
-  }
-
   /// Also counts the built-in functions that defaults, views, policies and WHEN may call.
-  private func fullState(of uses: Set<Use>, _ texts: [String]) throws(SQLError) -> Mentions.State {
+  private func fullState(of uses: Set<Use>, _ own: RoutineEffects) throws(SQLError) -> SessionEffects {
     let image = planner.image
-    var (state, texts) = (try state(of: uses), texts)
+    var (state, texts) = (try state(of: uses).union(own.onSession), [String]())
     for use in uses {
       if image.views[use.id] != nil { state.formUnion([.reads, .changes]) }
       if image.sequences[use.id] != nil || image.attachments[use.id]?.isEmpty == false { state.insert(.reads) }
@@ -237,6 +229,6 @@ extension Interpreter {
       texts += columns.compactMap(defaultExpression)
       if columns.contains(where: { $0.identity != nil }) { state.formUnion([.reads, .changes]) }
     }
-    return texts.reduce(state) { $0.union(Mentions($1, in: image).state) }
+    return texts.reduce(state) { $0.union(planner.callGraph.effects(ofExpression: $1).onSession) }
   }
 }

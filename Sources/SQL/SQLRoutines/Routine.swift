@@ -10,6 +10,7 @@ import SQLTypes
 final class Routine {
   let function: FunctionDefinition
   private(set) var program: Program
+  let effects: RoutineEffects
   private let hasBackslash: Bool
   /// Whether `plpgsql.variable_conflict` applies, because the body does not choose for itself.
   private let inheritsConflict: Bool
@@ -45,7 +46,8 @@ final class Routine {
     (self.program, definition) = (program, stored?.definition)
     isProcedural = function.isProcedural
     changesSession = function.isSecurityDefiner || !function.settings.isEmpty
-    ignoresRowCounts = program.words.isDisjoint(with: ["found", "diagnostics"])
+    effects = program.effects
+    ignoresRowCounts = !effects.readsDiagnostics && !effects.columns.contains("found")
     fits = program.variables.map { variable in
       guard case .type(let type)? = variable.declaration else { return nil }
       return MySQLType(encoded: type).map { program.fit($0.declared(in: stored?.definition), variable.name) }
@@ -55,7 +57,7 @@ final class Routine {
     plans = Array(repeating: [], count: program.sqlCount)
     timeLiterals = plans.map { _ in nil }
     hasBackslash = !function.isMySQL && function.traits["body"] == nil && function.body.contains("\\")
-    inheritsConflict = !function.isMySQL && function.isProcedural && !program.words.contains("variable_conflict")
+    inheritsConflict = !function.isMySQL && function.isProcedural && !program.choosesConflict
   }
 
   func mayHaveTimeLiterals(_ sql: Program.SQL) -> Bool {
@@ -184,6 +186,8 @@ extension FunctionDefinition {
 }
 
 extension Program {
+  package var effects: RoutineEffects { RoutineEffects(self) { try? SQLParser.parse($0).map(\.statement) } }
+
   func fit(_ type: MySQLType, _ name: String, isVariable: Bool = true) -> ColumnFit {
     var fit = ColumnFit(
       type, column: name, isStrict: mysql?.contains(.strict) == true,

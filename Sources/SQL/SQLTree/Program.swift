@@ -124,8 +124,8 @@ package struct Program: Sendable {
   package var variables: [Variable] = []
   package var body = Body.statements([])
   package var conflict = Conflict.error
-  /// The names and keywords in its text.
-  package var words: Set<String> = []
+  /// Whether the body has chosen `conflict`, so that `plpgsql.variable_conflict` does not apply.
+  package var choosesConflict = false
   package var sqlCount = 0
   /// The declared variables that hide others.
   package var shadowingNames: [String] = []

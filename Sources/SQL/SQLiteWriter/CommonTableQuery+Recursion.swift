@@ -13,7 +13,8 @@ extension CommonTableQuery {
   /// because they add and remove subqueries.
   func checkRecursiveTerm(_ rangeTable: RangeTable) throws(SQLError) {
     guard isRecursive, case .setOperation(_, _, _, let term) = query.body else { return }
-    var (walker, references) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var references: Set<Int> = []
     walker.onRelation = { if case .commonTable(id) = rangeTable[$0].source { references.insert($0) } }
     walker.walk(term)
     guard !references.isEmpty else { return }

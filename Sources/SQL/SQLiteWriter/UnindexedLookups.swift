@@ -26,7 +26,7 @@ package struct UnindexedLookups {
     self.paths = paths
     self.isLocal = isLocal
     var selects: [Select] = []
-    var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
+    let walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
     walker.onQuery = { if case .select(let select) = $0.body { selects.append(select) } }
     walker.walk(query)
     commonTables = query.allCommonTables(rangeTable)

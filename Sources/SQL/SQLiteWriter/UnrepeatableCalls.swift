@@ -1,21 +1,21 @@
 import Metadata
+import SQLTree
 import SQLTypes
 
 /// Finds calls that give another value each time, or have effects. No index may be searched by such a value.
 ///
-/// VOLATILE is the default, so routines are judged by their words.
+/// VOLATILE is the default, so routines are judged by their bodies.
 package final class UnrepeatableCalls {
   private static let functions: Set = [
     "nextval", "setval", "random", "rand", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4",
     "gen_random_bytes", "gen_salt",
   ]
-  private static let words = functions.union(["set_config", "insert", "update", "delete", "merge", "execute"])
   /// For MySQL's functions with effects, see `ScanCondition`.
-  private static let mysqlWords: Set = ["rand", "uuid", "sysdate", "random_bytes"]
+  private static let mysqlFunctions: Set = ["rand", "uuid", "sysdate", "random_bytes"]
 
-  private let image: Image
+  private let graph: CallGraph
 
-  package init(image: Image) { self.image = image }
+  package init(_ graph: CallGraph) { self.graph = graph }
 
   /// Whether the value has such a call outside of its subqueries.
   ///
@@ -33,12 +33,14 @@ package final class UnrepeatableCalls {
   }
 
   private func include(routine name: String) -> Bool {
-    var (pending, seen) = (image.functions(named: name), Set<ObjectID>())
+    var (pending, seen) = (graph.image.functions(named: name), Set<ObjectID>())
     while let function = pending.popLast() {
       guard seen.insert(function.id).inserted else { continue }
-      let words = function.isMySQL ? Self.mysqlWords : Self.words
-      guard words.isDisjoint(with: SQLWords.all(in: function.body)) else { return true }
-      pending += Mentions(function.body, in: image).functions
+      let effects = graph.effects(of: function)
+      let unrepeatable = function.isMySQL ? Self.mysqlFunctions : Self.functions.union(["set_config"])
+      if unrepeatable.contains(where: effects.calls) { return true }
+      if !function.isMySQL, effects.runsUnknownSQL || !effects.writtenRelations.isEmpty { return true }
+      pending += graph.functions(calledBy: effects)
     }
     return false
   }

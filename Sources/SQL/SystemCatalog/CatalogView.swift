@@ -6,7 +6,7 @@ import SQLTypes
 package struct CatalogView: Sendable {
   let names: SessionNames
   /// Parses the definitions of views, checks and defaults, which are kept as text.
-  let parse: Planner.Parse
+  let parse: any StoredSQLParser
   /// The relations to list; nil: all.
   var only: Set<ObjectID>?
   /// If set, only objects on which this role has a privilege are listed; see `limited`.
@@ -20,7 +20,7 @@ package struct CatalogView: Sendable {
   package var nodeStartMicroseconds: Int64 = 0
   /// The image before it was limited to the session's database.
   private var wholeImage: Image?
-  package init(image: Image, session: SessionInfo, parse: @escaping Planner.Parse) {
+  package init(image: Image, session: SessionInfo, parse: any StoredSQLParser) {
     names = SessionNames(image: image, session: session)
     self.parse = parse
   }

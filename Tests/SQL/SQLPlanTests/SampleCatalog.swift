@@ -2,6 +2,7 @@ import HashTreeCollections
 import Metadata
 import SQLParser
 import SQLPlanner
+import SQLTree
 import SQLTypes
 
 /// An image with a few tables on two shards.
@@ -146,11 +147,17 @@ struct SampleCatalog {
   func planner(searchPath: [String] = ["$user", "public"]) -> Planner {
     Planner(
       image: image, session: SessionInfo(user: "abc", database: "postgres", searchPath: searchPath),
-      parse: { text throws(SQLError) in try SQLParser.parse(text) })
+      parse: SampleParser())
   }
 
   /// The plan of a statement.
   func analyze(_ sql: String, types: [SQLType] = []) throws(SQLError) -> AnalyzedStatement {
     try planner().analyze(SQLParser.parse(sql)[0].statement, text: sql, parameterTypes: types)
   }
+}
+
+/// The samples have no routines.
+struct SampleParser: StoredSQLParser {
+  func callAsFunction(_ text: String) throws(SQLError) -> [ParsedStatementText] { try SQLParser.parse(text) }
+  func effects(of sql: StoredSQL) -> RoutineEffects { .unknown }
 }

@@ -87,7 +87,7 @@ final class SampleCluster {
   private func local(_ inputs: [BoundInput], _ sql: String, _ parameters: [PlanParameter]) throws -> [[StoredValue]] {
     let database = try Self.open()
     let view = CatalogView(
-      image: catalog.image, session: SessionInfo(user: "abc", database: "postgres"), parse: SQLParser.parse)
+      image: catalog.image, session: SessionInfo(user: "abc", database: "postgres"), parse: SampleParser())
     for name in CatalogFunctions.sqliteNames {
       let function = ScalarFunction(name, -1, isStrict: false, isDeterministic: false) {
         (arguments, _) throws(SQLError) in

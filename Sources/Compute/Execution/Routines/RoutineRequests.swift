@@ -218,7 +218,7 @@ struct RoutineRequests {
           bodyMayTell: { (needs, locks) throws(SQLError) in try await loopMayTell(statement, needs, locksRows: locks) })
         {
           if let body = statement.loopBody {
-            session.cursors.byName[name]?.earlyEffects?.note(body, query: statement.text, in: session.image)
+            session.cursors.byName[name]?.earlyEffects?.note(body, query: statement.tree, in: session.state.callGraph)
           }
           answer.cursor = (name, first, later)
           return answer

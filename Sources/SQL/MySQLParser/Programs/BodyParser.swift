@@ -60,8 +60,6 @@ final class BodyParser {
     let (start, found) = (parser.place, scope.slot("found"))
     let root = try step()
     scope.program.body = .procedural(root, found: found)
-    scope.program.words = Set(
-      parser.tokens[start..<parser.place].map { $0.kind == .quotedName ? $0.text.lowercased() : $0.key })
     guard definition?.kind != .function || scope.hasReturn else {
       throw SQLError(mysql: 1320, "No RETURN found in FUNCTION \(definition?.name.name ?? "")")
     }

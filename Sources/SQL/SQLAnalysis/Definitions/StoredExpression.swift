@@ -14,7 +14,7 @@ package struct StoredExpression {
   package let text: String
   private let parsed: Expression?
 
-  package init(_ text: String, parse: Planner.Parse) {
+  package init(_ text: String, parse: any StoredSQLParser) {
     self.text = text
     parsed = (try? parse(Self.prefix + text))?.first?.statement.onlyExpression
   }
@@ -109,37 +109,5 @@ extension Expression {
       return nil
     }
     return call.arguments[0]
-  }
-
-  var operands: [Expression] {
-    switch self {
-    case .column, .constant, .parameter, .sqlValue, .defaultValue, .subquery: []
-    case .cast(let value, _, _), .not(let value, _), .isNull(let value, _, _), .booleanTest(let value, _, _),
-      .collate(let value, _, _):
-      [value]
-    case .binary(_, let left, let right, _): [left, right].compactMap(\.self)
-    case .quantified(_, _, let left, let right, _), .distinct(let left, let right, _, _),
-      .nullIf(let left, let right, _), .like(_, let left, let right, _, _):
-      [left, right]
-    case .inList(let value, let items, _, _): [value] + items
-    case .between(let value, let low, let high, _, _, _): [value, low, high]
-    case .and(let items, _), .or(let items, _), .coalesce(let items, _), .greatest(let items, _), .least(let items, _),
-      .array(let items, _), .row(let items, _), .groupingSet(_, let items, _):
-      items
-    case .function(let call): call.arguments
-    case .caseWhen(let operand, let branches, let otherwise, _):
-      [operand, otherwise].compactMap(\.self) + branches.flatMap { [$0.condition, $0.result] }
-    case .indirection(let value, let steps, _): [value] + steps.flatMap(\.operands)
-    }
-  }
-}
-
-extension Indirection {
-  fileprivate var operands: [Expression] {
-    switch self {
-    case .subscripted(let index): [index]
-    case .slice(let lower, let upper): [lower, upper].compactMap(\.self)
-    case .field, .star: []
-    }
   }
 }

@@ -24,10 +24,10 @@ package struct VariableUses {
   var assigns: Bool { !assigned.isEmpty }
 
   /// Those that it only reads, and that these routines may assign.
-  package func changed(by routines: @autoclosure () -> Set<ObjectID>, in image: Image) -> Set<String> {
+  package func changed(by routines: @autoclosure () -> Set<ObjectID>, in graph: CallGraph) -> Set<String> {
     read.isEmpty
       ? []
-      : read.subtracting(assigned).intersection(ProgramReach(of: routines(), in: image).assignedVariables.union(passed))
+      : read.subtracting(assigned).intersection(ProgramReach(of: routines(), in: graph).assignedVariables.union(passed))
   }
 }
 
@@ -51,21 +51,23 @@ package struct ChangingValues: Equatable {
 extension ChangingValues {
   /// - Parameter writesInTurn: whether MySQL writes a row of the statement before it computes the next one.
   package init(
-    of statement: Statement, _ analyzed: AnalyzedStatement, _ uses: VariableUses, writesInTurn: Bool, in image: Image
+    of statement: Statement, _ analyzed: AnalyzedStatement, _ uses: VariableUses, writesInTurn: Bool,
+    in graph: CallGraph
   ) {
     self.init()
+    let image = graph.image
     let called = analyzed.dependencies.called
     let deterministic = called.filter { image.functions[$0].map { $0.isMySQL && $0.volatility == .stable } == true }
     guard !uses.read.isEmpty || !uses.assigned.isEmpty || !deterministic.isEmpty else { return }
     let written = writesInTurn ? analyzed.writes.map(\.table) : []
-    let triggers = ProgramReach(of: image.triggerFunctions(of: written), in: image)
-    let calls = ProgramReach(of: called, in: image)
+    let triggers = ProgramReach(of: image.triggerFunctions(of: written), in: graph)
+    let calls = ProgramReach(of: called, in: graph)
     let assigned = triggers.assignedVariables.union(calls.assignedVariables).union(uses.passed)
     let changed = triggers.writtenTables.union(calls.writtenTables)
     let columns = Self.changedColumns(of: statement, written, in: image)
     variables = uses.read.intersection(assigned)
     functions = deterministic.filter {
-      let own = ProgramReach(of: [$0], in: image)
+      let own = ProgramReach(of: [$0], in: graph)
       if !own.tables.isDisjoint(with: written), columns?.contains(where: own.mayRead(column:)) != false { return true }
       return !own.tables.isDisjoint(with: changed) || !own.variables.isDisjoint(with: assigned.union(uses.assigned))
     }

@@ -103,7 +103,7 @@ struct SkippedRows: AnalyzerPart {
 
   private func withUncheckedSources(_ query: Query) -> Query {
     var relations: [Int] = []
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onQuery = { if case .select(let select) = $0.body { relations += select.from.flatMap(\.relations) } }
     walker.walk(query)
     for id in relations {

@@ -86,7 +86,7 @@ package struct LateTargets {
   /// After the sort the groups are gone. And a subquery's own `count(*)` would be taken for that of the query.
   private func checkLateQueries(_ own: Set<Int>, _ rangeTable: RangeTable) throws(SQLError) {
     var isShared = false
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onExpression = { expression in
       expression.visit(intoQueries: false) { part in
         switch part {

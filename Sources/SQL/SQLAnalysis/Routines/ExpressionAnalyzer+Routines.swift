@@ -314,7 +314,7 @@ extension ExpressionAnalyzer {
     if let value = inlined(call), !analyzer.computed.keepsCall(call, withBody: value) {
       return domains.declaring(value, as: call.result)
     }
-    analyzer.dependencies.runs(call.function, in: planner.image)
+    analyzer.dependencies.runs(call.function, in: planner.callGraph)
     return domains.declaring(call.expression(asSet: false), as: call.result)
   }
 
@@ -366,7 +366,7 @@ extension ExpressionAnalyzer {
 
   /// The rows of a call in FROM.
   package func rows(of call: RoutineCall) -> RangeTable.SetFunction {
-    analyzer.dependencies.runs(call.function, in: planner.image)
+    analyzer.dependencies.runs(call.function, in: planner.callGraph)
     return analyzer.setFunction(.elements(call.expression(asSet: true)), of: call.result)
   }
 }

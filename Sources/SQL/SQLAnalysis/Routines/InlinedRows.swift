@@ -50,9 +50,9 @@ struct InlinedRows: AnalyzerPart {
 
   /// A wrong guess costs only time, because `maximumDepth` ends any recursion.
   private var isRecursive: Bool {
-    // A function often has the name of a table or column that it reads.
-    Mentions.functions(reachedFrom: function, in: planner.image).contains { caller in
-      !caller.isProcedural && caller.body.lowercased().contains(function.name.lowercased() + "(")
+    let graph = planner.callGraph
+    return graph.functions(reachedFrom: function).contains {
+      !$0.isProcedural && graph.effects(of: $0).calls(function.name)
     }
   }
 
@@ -93,7 +93,8 @@ struct InlinedRows: AnalyzerPart {
   /// SQLite takes `sum($1)` for an aggregate of the query that supplies the argument. The writer has no column that could prevent it.
   private func aggregatesOuterColumns(_ body: Query) -> Bool {
     let (outer, rangeTable) = (Set(call.arguments.flatMap(\.relations)), analyzer.rangeTable)
-    var (walker, isFound) = (QueryWalker(rangeTable: rangeTable), false)
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var isFound = false
     walker.onExpression = { value in
       for aggregate in value.aggregates {
         if !QueryWalker.outerRelations(of: .aggregate(aggregate), rangeTable).isDisjoint(with: outer) { isFound = true }

@@ -107,7 +107,7 @@ package struct WriteAnalyzer: AnalyzerPart {
   /// Whether the expressions neither read other tables nor need the compute node.
   package func staysAtTablet(_ expressions: [TypedExpression]) -> Bool {
     var isFree = true
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onRelation = { _ in isFree = false }
     walker.onExpression = { if $0.mustStayLocal { isFree = false } }
     for expression in expressions { walker.walk(expression) }

@@ -49,7 +49,7 @@ extension Rewriter {
   /// nil if the query needs the compute node, values of an outer query, or tables that do not lie together.
   func colocation(of query: Query) -> Colocation? {
     var (tables, queries, commonTables, isPossible) = ([Int](), [Query](), Set<Int>(), true)
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onQuery = {
       queries.append($0)
       commonTables.formUnion($0.commonTables.map(\.id))

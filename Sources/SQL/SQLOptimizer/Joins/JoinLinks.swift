@@ -27,7 +27,8 @@ struct JoinLinks {
 
   init(rangeTable: RangeTable, query: Query, filters: [PredicateCollector.Filter]) {
     self.rangeTable = rangeTable
-    var (walker, uses) = (QueryWalker(rangeTable: rangeTable), [Int: Int]())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var uses: [Int: Int] = [:]
     walker.onRelation = { if case .commonTable(let id) = rangeTable[$0].source { uses[id, default: 0] += 1 } }
     walker.walk(query)
     for (id, table) in query.allCommonTables(rangeTable) where !table.isRecursive {
@@ -47,7 +48,8 @@ struct JoinLinks {
     var single = self
     (single.links, single.printedLinks) = ([], [])
     single.collect(condition, [relation])
-    var (walker, tables) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var tables: Set<Int> = []
     walker.onRelation = { tables.insert($0) }
     walker.walk(relation: relation)
     return Set(

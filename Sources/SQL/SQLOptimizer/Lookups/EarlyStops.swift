@@ -21,7 +21,8 @@ struct EarlyStops {
 
   /// The queries whose first rows a LIMIT takes.
   func queriesUnderLimit(in root: Query) -> Set<Query> {
-    var (walker, found) = (QueryWalker(rangeTable: rewriter.rangeTable), Set<Query>())
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    var found: Set<Query> = []
     walker.onQuery = { found.formUnion(limited(by: $0)) }
     walker.walk(root)
     return found

@@ -44,7 +44,8 @@ struct LaterBranches {
   }
 
   private func relations(in query: Query) -> [Int] {
-    var (walker, found) = (QueryWalker(rangeTable: rewriter.rangeTable), [Int]())
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    var found: [Int] = []
     walker.onRelation = { found.append($0) }
     walker.walk(query)
     return found

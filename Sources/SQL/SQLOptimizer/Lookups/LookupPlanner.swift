@@ -37,7 +37,7 @@ struct LookupPlanner {
     prefixTable = locksGaps ? nil : narrowing.prefixTable()?.id
     islands = QueryParts(of: ordinary, rangeTable).islands.map { id in
       var (tables, conjuncts) = ([Int](), [TypedExpression]())
-      var walker = QueryWalker(rangeTable: rangeTable)
+      let walker = QueryWalker(rangeTable: rangeTable)
       walker.onRelation = { tables.append($0) }
       walker.onExpression = { conjuncts += $0.conjuncts }
       walker.walk(relation: id)
@@ -136,7 +136,8 @@ struct LookupPlanner {
   }
 
   private func isInUnion(_ relation: Int, _ root: Query) -> Bool {
-    var (walker, isFound) = (QueryWalker(rangeTable: rewriter.rangeTable), false)
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    var isFound = false
     walker.onQuery = {
       if case .setOperation(_, _, let left, let right) = $0.body,
         (left.ownRelations + right.ownRelations).contains(relation)
@@ -159,7 +160,7 @@ struct LookupPlanner {
 
   private func loops(in root: Query) -> [NestedLoops] {
     var (queries, subqueries) = ([Query](), [TypedSubquery]())
-    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
     walker.onQuery = { if !$0.ownRelations.isEmpty { queries.append($0) } }
     walker.onExpression = {
       $0.visit(intoQueries: false) { if case .subquery(let subquery) = $0 { subqueries.append(subquery) } }
@@ -210,7 +211,8 @@ struct LookupPlanner {
   /// Beside a RIGHT or FULL JOIN that is not isolated, lookups must be in a subquery that SQLite computes by itself, and that has no
   /// such join. Returns the queries in it, or none.
   private func selectsApartFromRightJoins(in subquery: Query) -> [Query] {
-    var (walker, queries, readsWith) = (QueryWalker(rangeTable: rewriter.rangeTable), [Query](), false)
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    var (queries, readsWith) = ([Query](), false)
     walker.onQuery = { queries.append($0) }
     walker.onRelation = { if case .commonTable = rewriter.rangeTable[$0].source { readsWith = true } }
     walker.walk(subquery)
@@ -224,7 +226,7 @@ struct LookupPlanner {
       MembershipTests(rewriter: rewriter, predicates: shards.predicates).searches(in: $0.query)
     }
     // A subquery that gives another lookup its values needs all its rows.
-    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
     walker.onRelation = { taken.insert($0) }
     for condition in joined.flatMap(\.conditions) { walker.walk(condition) }
     // Nor can one lookup serve the copies of a subquery.
@@ -318,7 +320,7 @@ struct LookupPlanner {
       return Paging.marking(ordered, pages: pages, &rewriter.rangeTable)
     }
     var isOrdered = unmarked.isEmpty
-    var walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
     walker.onQuery = { query in
       if loops.contains(where: { $0.query == query && $0.ordered != query }) { isOrdered = false }
     }

@@ -21,7 +21,8 @@ struct RepeatableQuery {
   init?(_ given: Query, _ rangeTable: RangeTable, pushed: Set<TypedExpression>) {
     let (guarded, dry) = Self.guardingColumns(of: given)
     query = guarded
-    var (walker, calls, isRepeatable) = (QueryWalker(rangeTable: rangeTable), [TypedExpression.Call](), true)
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var (calls, isRepeatable) = ([TypedExpression.Call](), true)
     walker.onExpression = {
       if $0.mustStayLocal { isRepeatable = false }
       for part in $0.conjuncts where !pushed.contains(part) {

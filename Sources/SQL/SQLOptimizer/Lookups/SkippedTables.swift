@@ -45,7 +45,8 @@ struct SkippedTables {
   private func isScanned(_ id: Int) -> Bool { isLarge(id) && searchedRows(id) == nil && !isReduced(id) }
 
   private func behindConditions(in root: Query) -> [Int] {
-    var (walker, skipped) = (QueryWalker(rangeTable: rewriter.rangeTable), [Int]())
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    var skipped: [Int] = []
     func note(_ query: Query) {
       let tables = QueryParts(of: query, rewriter.rangeTable).tables
       guard !tables.contains(where: { isSearched($0) || isReduced($0) }),

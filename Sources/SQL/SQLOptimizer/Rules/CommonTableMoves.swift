@@ -84,7 +84,8 @@ struct CommonTableMoves {
 
   /// All entries of WITH, and the relations that name each.
   private func entries(of root: Query) -> (tables: [CommonTableQuery], uses: [Int: [Int]]) {
-    var (walker, tables, uses) = (QueryWalker(rangeTable: rewriter.rangeTable), [CommonTableQuery](), [Int: [Int]]())
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    var (tables, uses) = ([CommonTableQuery](), [Int: [Int]]())
     walker.onQuery = { tables += $0.commonTables }
     walker.onRelation = {
       if case .commonTable(let id) = rewriter.rangeTable[$0].source { uses[id, default: []].append($0) }
@@ -99,7 +100,8 @@ struct CommonTableMoves {
 
   /// Except for those that the query defines itself.
   private func commonTables(readBy query: Query) -> Set<Int> {
-    var (walker, read, own) = (QueryWalker(rangeTable: rewriter.rangeTable), Set<Int>(), Set<Int>())
+    let walker = QueryWalker(rangeTable: rewriter.rangeTable)
+    var (read, own) = (Set<Int>(), Set<Int>())
     walker.onQuery = { own.formUnion($0.commonTables.map(\.id)) }
     walker.onRelation = { if case .commonTable(let id) = rewriter.rangeTable[$0].source { read.insert(id) } }
     walker.walk(query)

@@ -77,7 +77,7 @@ extension EarlierRows {
   /// Whether it needs nothing of the query around it.
   private func canRunAlone(_ query: Query, _ rangeTable: RangeTable) -> Bool {
     var (named, defined, needsRow) = (Set<Int>(), Set<Int>(), false)
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onQuery = { defined.formUnion($0.commonTables.map(\.id)) }
     walker.onRelation = { if case .commonTable(let id) = rangeTable[$0].source { named.insert(id) } }
     walker.onExpression = { if self.needsProposedRow($0) { needsRow = true } }

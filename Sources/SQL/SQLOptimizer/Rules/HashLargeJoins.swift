@@ -25,7 +25,8 @@ enum HashLargeJoins {
   private static func groupedTables(in root: Query, _ rangeTable: RangeTable) -> Set<Int> {
     let commonTables = root.allCommonTables(rangeTable)
     func tables(of query: Query) -> Set<Int> {
-      var (walker, found) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+      let walker = QueryWalker(rangeTable: rangeTable)
+      var found: Set<Int> = []
       var (pending, entered) = ([query], Set<Int>())
       walker.onRelation = { id in
         if case .table = rangeTable[id].source { found.insert(id) }
@@ -38,7 +39,8 @@ enum HashLargeJoins {
       while let next = pending.popLast() { walker.walk(next) }
       return found
     }
-    var (walker, queries) = (QueryWalker(rangeTable: rangeTable), [Query]())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var queries: [Query] = []
     walker.onQuery = { if case .select(let select) = $0.body, select.isGrouped { queries.append($0) } }
     walker.walk(root)
     let once = queries.filter { QueryWalker.outerRelations(of: $0, rangeTable).isEmpty }

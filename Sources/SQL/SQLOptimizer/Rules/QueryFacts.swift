@@ -22,7 +22,8 @@ final class QueryFacts {
   ) {
     (self.query, self.rangeTable, self.paths) = (query, rangeTable, paths)
     (self.rules, self.skippedRule, self.isMySQL) = (rules, skippedRule, isMySQL)
-    var (walker, queryCount, hasJoin) = (QueryWalker(rangeTable: rangeTable), 0, false)
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var (queryCount, hasJoin) = (0, false)
     walker.onQuery = { (queryCount, hasJoin) = (queryCount + 1, hasJoin || $0.hasRightOrFullJoin) }
     walker.walk(query)
     (hasSubqueries, hasRightOrFullJoin) = (queryCount > 1, hasJoin)

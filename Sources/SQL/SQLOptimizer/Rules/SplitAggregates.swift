@@ -178,7 +178,7 @@ struct SplitAggregates: RewriteRule {
 
   private func isUsedInSubqueries(_ relations: Set<Int>, _ query: Query) -> Bool {
     var isUsed = false
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onExpression = { expression in
       expression.visit(intoQueries: false) {
         if case .column(let relation, _, _) = $0, relations.contains(relation) { isUsed = true }

@@ -7,7 +7,8 @@ struct UnionKeys {
   /// For the tables in the branches of unions: conditions that all their useful rows meet.
   func conditions(in root: Query) -> [Int: [TypedExpression]] {
     let rangeTable = shards.rangeTable
-    var (walker, inUnions) = (QueryWalker(rangeTable: rangeTable), Set<Int>())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var inUnions: Set<Int> = []
     walker.onRelation = {
       guard case .subquery(let union) = rangeTable[$0].source, case .setOperation = union.body else { return }
       inUnions.formUnion(QueryParts(of: union, rangeTable).tables)

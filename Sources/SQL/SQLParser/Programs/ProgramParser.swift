@@ -46,7 +46,6 @@ package struct ProgramParser {
     self.head = head
     bytes = Array(text.utf8)
     tokens = SQLToken.all(bytes, in: bytes.indices)
-    program.words = Set(tokens.filter(\.isName).map(\.text))
     for (slot, known) in head.variables.enumerated() {
       program.variables.append(Program.Variable(known.last ?? ""))
       names += known.map { Program.Name($0, label: head.name, slot: slot) }
@@ -69,7 +68,7 @@ package struct ProgramParser {
       let (option, value) = (try name(), try name())
       guard option == "variable_conflict" else { continue }
       guard let conflict = Program.Conflict(rawValue: value) else { throw unexpected }
-      program.conflict = conflict
+      (program.conflict, program.choosesConflict) = (conflict, true)
     }
     let found = declare(Program.Variable("found"), label: head.name)
     labels = [(head.name, false)]

@@ -7,13 +7,13 @@ import SQLTypes
 /// A text is only shown if it reads back to the same definition; else the stored one is.
 package struct DefinitionReader {
   let names: SessionNames
-  let parse: Planner.Parse
+  let parse: any StoredSQLParser
   /// Writes IN as IN. PostgreSQL prints `= ANY (ARRAY[…])`, which for some types reads back as another expression.
   let keepsInLists: Bool
   /// For conditions. With `display`, one that calls an overload of `citext` stays as it was written.
   var purpose = Analyzer.Purpose.stored
 
-  package init(names: SessionNames, keepsInLists: Bool = false, parse: @escaping Planner.Parse) {
+  package init(names: SessionNames, keepsInLists: Bool = false, parse: any StoredSQLParser) {
     self.keepsInLists = keepsInLists
     self.names = names
     self.parse = parse
@@ -156,7 +156,7 @@ struct DefinitionShape: Equatable {
     var expressions: [TypedExpression] = []
     var relations: [UInt32?] = []
     var clauses: [String] = []
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onExpression = { expressions.append($0.flattened) }
     walker.onRelation = { relations.append(analyzer.origins[$0].oid) }
     walker.onQuery = { clauses.append(Self.clauses(of: $0)) }

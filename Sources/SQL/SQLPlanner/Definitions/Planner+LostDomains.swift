@@ -25,8 +25,8 @@ extension Planner {
   }
 
   private func callsRoutineThatAsksForType(_ text: String) -> Bool {
-    Mentions(text, in: image).functions.flatMap { Mentions.functions(reachedFrom: $0, in: image) }.contains {
-      $0.inputs.contains(where: \.type.isPolymorphic) && SQLWords.all(in: $0.body).contains("pg_typeof")
+    callGraph.functions(reachedFromExpression: text).contains {
+      $0.inputs.contains(where: \.type.isPolymorphic) && callGraph.effects(of: $0).calls("pg_typeof")
     }
   }
 }

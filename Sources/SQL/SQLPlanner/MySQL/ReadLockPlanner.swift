@@ -198,7 +198,8 @@ struct ReadLockPlanner {
 
   /// Whether a lock's query can compute it too, without effects and with the same result.
   private func canRepeat(_ expression: TypedExpression, recursing own: Int? = nil) -> Bool {
-    var (can, walker) = (true, QueryWalker(rangeTable: rangeTable))
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var can = true
     walker.onExpression = { if $0.isVolatile || $0.callsRoutine { can = false } }
     walker.onQuery = { if !$0.commonTables.isEmpty { can = false } }
     walker.onRelation = { id in

@@ -184,7 +184,7 @@ struct FrozenReadFinder {
 
   private func readsTable(_ query: Query) -> Bool {
     var found = false
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onRelation = { if case .table = analyzer.rangeTable[$0].source { found = true } }
     walker.walk(query)
     return found
@@ -201,14 +201,15 @@ struct FrozenReadFinder {
     return calls(in: value).contains { call in
       guard call.isRoutine else { return !isMySQL && call.signature.name == "set_config" }
       guard isMySQL else { return call.signature.volatility == .volatile }
-      let reach = ProgramReach(of: image.functions(named: call.signature.name).map(\.id), in: image)
+      let reach = ProgramReach(
+        of: image.functions(named: call.signature.name).map(\.id), in: analyzer.planner.callGraph)
       return !reach.assignedVariables.isDisjoint(with: analyzer.changing.variables)
     }
   }
 
   private func calls(in value: TypedExpression) -> [TypedExpression.Call] {
     var found: [TypedExpression.Call] = []
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onExpression = { $0.visit(intoQueries: false) { if case .call(let call) = $0 { found.append(call) } } }
     walker.walk(value)
     return found
@@ -231,7 +232,7 @@ struct FrozenReadFinder {
   }
 
   private func noteConditions(in query: Query) {
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onQuery = { query in
       guard case .select(let select) = query.body else { return }
       let tests = select.conditions + [select.having].compactMap(\.self)
@@ -262,15 +263,10 @@ struct FrozenReadFinder {
       analyzer.frozenReads.variables.insert(name)
     } else if call.isRoutine {
       guard target != nil || call.arguments.allSatisfy(\.relations.isEmpty) else { return }
-      let image = analyzer.planner.image
-      let reached = image.functions(named: call.signature.name).flatMap {
-        Mentions.functions(reachedFrom: $0, in: image)
-      }
-      for function in reached where function.readsSettings {
-        guard let names = FrozenReads.settings(readIn: function.body) else {
-          return analyzer.frozenReads.hasAllSettings = true
-        }
-        analyzer.frozenReads.settings += names.map { .constant(.text($0)) }
+      let graph = analyzer.planner.callGraph
+      for function in graph.image.functions(named: call.signature.name).flatMap(graph.functions(reachedFrom:)) {
+        guard let names = graph.settings(readBy: function) else { return analyzer.frozenReads.hasAllSettings = true }
+        analyzer.frozenReads.settings += names.sorted().map { .constant(.text($0)) }
       }
     } else if call.signature.name == "current_setting", call.signature.volatility != .volatile {
       let name = call.arguments[0]

@@ -1,21 +1,6 @@
 import Metadata
 import SQLTypes
 
-extension FrozenReads {
-  /// The names that SQL text passes to `current_setting`, in lower case; nil if it computes one.
-  package static func settings(readIn text: String) -> [String]? {
-    let text = text.lowercased().filter { !$0.isWhitespace && $0 != "\"" }
-    var names: [String] = []
-    for arguments in text.split(separator: "current_setting(", omittingEmptySubsequences: false).dropFirst() {
-      let parts = arguments.split(separator: "'", maxSplits: 2, omittingEmptySubsequences: false)
-      guard parts.count == 3, parts[0].isEmpty, [",", ")", "::text,", "::text)"].contains(where: parts[2].hasPrefix)
-      else { return nil }
-      names.append(String(parts[1]))
-    }
-    return names
-  }
-}
-
 extension RowwisePlanner {
   /// For the search of UPDATE, DELETE or MERGE.
   func noteFrozenReads(
@@ -59,7 +44,7 @@ extension RowwisePlanner {
     query.commonTables = commonTables
     query.limit = .constant(.integer(Int64(FrozenReads.Recheck.maximumRows + 1)), .int8)
     var isRepeatable = true
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onRelation = { id in
       guard id != self.target.relation, case .table(let other) = self.analyzer.rangeTable[id].source else { return }
       if other.id == self.table.id { isRepeatable = false }
@@ -85,7 +70,8 @@ extension Analyzer {
   /// Shards and precomputed parameters convert values by the settings that the statement began with, whatever its `set_config` does.
   fileprivate func noteFormatReads(in query: @autoclosure () -> Query) {
     guard steps.searchChangesSettings, mysql == nil else { return }
-    var (walker, names) = (QueryWalker(rangeTable: rangeTable), Set<String>())
+    let walker = QueryWalker(rangeTable: rangeTable)
+    var names: Set<String> = []
     walker.onExpression = { $0.visit(intoQueries: false) { names.formUnion($0.formatSettings) } }
     walker.walk(query())
     frozenReads.settings += names.sorted().map { .constant(.text($0)) }
@@ -104,7 +90,7 @@ extension Analyzer {
     guard steps.isStepwise || steps.searchChangesSettings, var finder = FrozenReadFinder(self) else { return }
     // MySQL finishes a SELECT from the written table before it inserts a row.
     var readsTarget = false
-    var walker = QueryWalker(rangeTable: rangeTable)
+    let walker = QueryWalker(rangeTable: rangeTable)
     walker.onRelation = {
       if case .table(let read) = self.rangeTable[$0].source, read.id == table.id { readsTarget = true }
     }

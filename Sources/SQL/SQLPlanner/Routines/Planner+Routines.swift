@@ -48,7 +48,7 @@ extension Planner {
       guard let expression = tree.onlyExpression else { return nil }
       value = try analyzer.expressions.analyze(expression, scope)
       // In `f() + @n`, the function may assign the variable.
-      let changed = analyzer.variableUses.changed(by: analyzer.dependencies.called, in: image)
+      let changed = analyzer.variableUses.changed(by: analyzer.dependencies.called, in: callGraph)
       if !changed.isEmpty {
         (analyzer.changing.variables, analyzer.variableUses.types) = (changed, [:])
         value = try analyzer.expressions.analyze(expression, scope)

@@ -76,9 +76,9 @@ extension Planner {
       throw SQLError(
         .invalidFunctionDefinition, "SQL function with unquoted function body cannot have polymorphic arguments")
     }
+    let effects = RoutineEffects(program)
     guard case .statements(let all) = program.body,
-      isStandard
-        || function.settings.isEmpty && !program.words.contains(function.name) && !program.words.contains("with")
+      isStandard || function.settings.isEmpty && !effects.calls(function.name) && !effects.hasCommonTables
     else { return }
     var (planner, columns) = (self, [SQLType]())
     for sql in all {
@@ -88,7 +88,7 @@ extension Planner {
         // A dump must be restored even if one of its functions cannot run.
         if error.sqlState == .featureNotSupported { return }
         // PostgreSQL looks for the index of ON CONFLICT only when the statement runs.
-        if error.sqlState == .invalidColumnReference, program.words.contains("conflict") { return }
+        if error.sqlState == .invalidColumnReference, sql.tree.mayUpsert { return }
         (error.position, error.context) = (nil, "SQL function \"\(function.name)\"")
         throw error
       }
@@ -138,5 +138,13 @@ extension Planner {
       BEGIN IF items IS NOT NULL THEN FOREACH item IN ARRAY items LOOP \(loop) END LOOP; END IF;
       RETURN \(final.map { "\($0.name)(state)" } ?? "state"); END
       """
+  }
+}
+
+extension Statement {
+  fileprivate var mayUpsert: Bool {
+    SyntaxNode.statement(self).descendants.contains {
+      if case .statement(.insert(let insert)) = $0 { insert.onConflict != nil } else { false }
+    }
   }
 }

@@ -8,7 +8,7 @@ extension ScanCondition {
     guard analyzer.steps.isStepwise, analyzer.dependencies.readsSettings, !analyzer.steps.searchChangesSettings else {
       return []
     }
-    let bodies = bodiesBetweenRows(of: written)
+    let changed = settingsChangedBetweenRows(of: written)
     return condition.conjuncts.filter { conjunct in
       guard conjunct.relations.contains(relation), !indexed.isSearchable(by: conjunct, analyzer.rangeTable) else {
         return false
@@ -17,28 +17,27 @@ extension ScanCondition {
         guard case .call(let call) = part, call.signature.name == "current_setting",
           let name = call.arguments.first?.unwrapped.literal?.textValue?.lowercased()
         else { return false }
-        return ["set_config('", "set", "setlocal", "setsession"].contains { verb in
-          bodies.contains { $0.contains(verb + name) }
-        }
+        return changed.contains(name)
       }
     }
   }
 
-  /// The routines that may run between two rows, in lower case and without blanks.
-  private func bodiesBetweenRows(of written: ObjectID) -> [String] {
-    let image = analyzer.planner.image
+  private func settingsChangedBetweenRows(of written: ObjectID) -> Set<String> {
+    let (image, graph) = (analyzer.planner.image, analyzer.planner.callGraph)
     let triggers = image.family(of: written).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger)
     var seen = analyzer.dependencies.volatileRoutines.union(
       triggers.filter { $0.kind.contains([.before, .row]) }.map(\.functionID))
-    var (pending, bodies) = (Array(seen), [String]())
+    var (pending, changed) = (Array(seen), Set<String>())
     while let id = pending.popLast() {
       guard let function = image.functions[id] else { continue }
       analyzer.dependencies.functions[function.name] = image.functions(named: function.name)
-      bodies.append(function.body.lowercased().filter { !$0.isWhitespace })
-      let mentions = Mentions(function.body, in: image)
-      let next = mentions.functions.map(\.id) + image.triggerFunctions(of: mentions.relations)
+      let effects = graph.effects(of: function)
+      changed.formUnion(effects.changedSettings)
+      let next =
+        graph.functions(calledBy: effects).map(\.id)
+        + image.triggerFunctions(of: graph.relations(effects.writtenRelations))
       pending += next.filter { seen.insert($0).inserted }
     }
-    return bodies
+    return changed
   }
 }

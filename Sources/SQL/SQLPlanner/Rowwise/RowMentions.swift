@@ -8,16 +8,9 @@ struct RowMentions {
   /// NEW alone may also be the name of a column, so it never counts as a further read.
   private var namesWholeRow = false
 
-  /// - Parameter trees: statements or expressions.
-  init(_ trees: [Any]) {
-    // Reflection reaches every kind of node.
-    var pending = trees
-    while let node = pending.popLast() {
-      switch node as? Expression {
-      case .column(let name, let isStar, _): note(name, isStar: isStar)
-      case .constant: break
-      default: pending += Mirror(reflecting: node).children.map(\.value)
-      }
+  init(_ trees: [SyntaxNode]) {
+    for case .expression(.column(let name, let isStar, _)) in trees.flatMap(\.descendants) {
+      note(name, isStar: isStar)
     }
   }
 

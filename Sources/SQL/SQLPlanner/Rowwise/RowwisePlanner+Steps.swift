@@ -61,7 +61,7 @@ extension RowwisePlanner {
       return analyzer.steps.isStepwise && (callsVolatileRoutine(value) || readsSettings(value))
     }
     var found = false
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onRelation = { if case .table = self.analyzer.rangeTable[$0].source { found = true } }
     walker.walk(value)
     return found && analyzer.mysql == nil
@@ -91,7 +91,8 @@ extension RowwisePlanner {
   private func readsSettings(_ value: TypedExpression) -> Bool {
     guard analyzer.dependencies.readsSettings, !analyzer.steps.searchChangesSettings else { return false }
     return calls(in: value).contains {
-      $0.signature.name == "current_setting" || routines(reachedFrom: $0).contains(where: \.readsSettings)
+      $0.signature.name == "current_setting"
+        || routines(reachedFrom: $0).contains(where: analyzer.planner.callGraph.readsSettings)
     }
   }
 
@@ -112,16 +113,16 @@ extension RowwisePlanner {
   }
 
   private func routines(reachedFrom call: TypedExpression.Call) -> [FunctionDefinition] {
-    let image = analyzer.planner.image
     guard call.isRoutine else { return [] }
-    return image.functions(named: call.signature.name).flatMap { Mentions.functions(reachedFrom: $0, in: image) }
+    let graph = analyzer.planner.callGraph
+    return graph.image.functions(named: call.signature.name).flatMap(graph.functions(reachedFrom:))
   }
 
   /// The calls that run for each row. A subquery that names no outer column runs once.
   private func calls(in value: TypedExpression) -> [TypedExpression.Call] {
     var found: [TypedExpression.Call] = []
     func note(_ part: TypedExpression) { if case .call(let call) = part { found.append(call) } }
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onExpression = { $0.visit(intoQueries: false, note) }
     value.visit(intoQueries: false) { part in
       guard case .subquery(let subquery) = part else { return note(part) }

@@ -104,7 +104,7 @@ struct RulePlanner {
     var with = Query(Select(targets: []))
     with.commonTables = rows.commonTables
     var found = with.isVolatile(analyzer.rangeTable)
-    var walker = QueryWalker(rangeTable: analyzer.rangeTable)
+    let walker = QueryWalker(rangeTable: analyzer.rangeTable)
     walker.onExpression = { if $0.contains(intoQueries: false, runsOnce) { found = true } }
     walker.walk(Query(Select(targets: [value])))
     return found
@@ -128,7 +128,7 @@ struct RulePlanner {
       needsRowNames || analyzer.routine.variables?.joinsRuleRows == true || !volatileColumns.isEmpty
       || table.columns.contains(where: \.isGenerated)
     func mentions(in text: String) throws(SQLError) -> RowMentions {
-      RowMentions(isNeeded ? try analyzer.planner.parse(text).map(\.statement) : [])
+      RowMentions(isNeeded ? try analyzer.planner.parse(text).map { .statement($0.statement) } : [])
     }
     var (conditions, commands) = ([ObjectID: RowMentions](), [(rule: ObjectID, text: String, mentions: RowMentions)]())
     for attachment in rules {
@@ -186,7 +186,7 @@ extension RulePlan.Command {
     var counts = reads
     for (name, value) in values {
       guard let number = target.columnNumber(name) else { continue }
-      let mentions = RowMentions([value])
+      let mentions = RowMentions([.expression(value)])
       for column in reads.keys {
         counts[column]? +=
           mentions.count(ofNew: table.columns[column].name) * (further[number - 1, default: 0] - 1)

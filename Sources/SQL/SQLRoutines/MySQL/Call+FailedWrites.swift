@@ -17,7 +17,7 @@ extension Call {
     switch action {
     case .mysql(.run(let sql, _)) where sql.tree.writtenRelation != nil: true
     case .mysql(.run), .mysql(.set), .mysql(.open):
-      routine.program.words.contains { !interpreter.planner.image.functions(named: $0).isEmpty }
+      interpreter.callsRoutines(routine)
     default: false
     }
   }

@@ -60,7 +60,7 @@ extension Call {
     }
     mysql.isGuarded = interpreter.calls.contains(where: \.mysql.isGuarded)
     // At the top level each statement brings them along, because a commit ends what `enter` has set.
-    let enters = routine.changesSession && !mysql.isTopLevel && interpreter.dependsOnRole(routine.program)
+    let enters = routine.changesSession && !mysql.isTopLevel && interpreter.dependsOnRole(routine)
     if enters { try ask(.enter(routine.function)) }
     let insertID = interpreter.nestedInsertID
     defer {
@@ -239,7 +239,7 @@ extension Call {
     if targets == nil, !mysql.isTopLevel, case .select = sql.tree {
       throw SQLError(mysql: 1312, "PROCEDURE \(routine.function.name) can't return a result set in the given context")
     }
-    if !mysql.isTopLevel, routine.program.words.contains("diagnostics") { try ask(.valueWarnings(clears: true)) }
+    if !mysql.isTopLevel, routine.effects.readsDiagnostics { try ask(.valueWarnings(clears: true)) }
     let isDo = targets?.isEmpty == true
     let answer = try run(.query(sql), keeping: targets == nil ? 0 : 1, purpose: isDo ? .expression : .statement)
     rowCount = isDo ? 0 : answer.count

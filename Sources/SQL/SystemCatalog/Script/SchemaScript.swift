@@ -13,7 +13,7 @@ package struct SchemaScript {
   private let database: DatabaseDefinition
   private var image: Image { objects.image }
 
-  package init(_ image: Image, database: DatabaseDefinition, parse: @escaping Planner.Parse) {
+  package init(_ image: Image, database: DatabaseDefinition, parse: any StoredSQLParser) {
     var seen = image.seen(from: database.id, temporarySchema: nil)
     for schema in seen.schemas.values where schema.session != nil { seen.schemas[schema.id] = nil }
     objects = CatalogView(
@@ -38,7 +38,7 @@ package struct SchemaScript {
   /// A script for psql with all databases, and with what belongs to the whole cluster.
   ///
   /// No name of a database may contain a line break, which would end psql's `\connect`.
-  package static func text(ofCluster image: Image, withRoles: Bool, parse: @escaping Planner.Parse) -> String {
+  package static func text(ofCluster image: Image, withRoles: Bool, parse: any StoredSQLParser) -> String {
     let scripts = image.databases.values.sorted { $0.id < $1.id }.map {
       SchemaScript(image, database: $0, parse: parse)
     }

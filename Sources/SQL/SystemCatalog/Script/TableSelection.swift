@@ -16,7 +16,7 @@ package struct TableSelection: Sendable {
 
   package init(
     _ chosen: [ObjectID], of database: DatabaseDefinition, in image: Image, newSchema: String?,
-    parse: @escaping Planner.Parse
+    parse: any StoredSQLParser
   ) {
     objects = SchemaScript(image, database: database, parse: parse).objects
     var (ids, open) = (Set<ObjectID>(), chosen)

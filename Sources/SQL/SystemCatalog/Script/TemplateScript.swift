@@ -14,7 +14,7 @@ package struct TemplateScript: Equatable {
 
   package var isEmpty: Bool { beforeRows.isEmpty && afterRows.isEmpty && obstacle == nil }
 
-  package init(_ image: Image, template: DatabaseDefinition, parse: @escaping Planner.Parse) {
+  package init(_ image: Image, template: DatabaseDefinition, parse: any StoredSQLParser) {
     let script = SchemaScript(image, database: template, parse: parse)
     let objects = script.objects
     var (own, attached) = script.contents(pinsShards: true)

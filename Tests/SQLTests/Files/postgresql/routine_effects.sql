@@ -1,0 +1,43 @@
+-- What a routine reads and changes is found in its statements, also in the constant parts of dynamic SQL.
+CREATE TABLE item (id int PRIMARY KEY, v int);
+--> CREATE TABLE
+INSERT INTO item SELECT g, 0 FROM generate_series(1, 3) g;
+--> INSERT 0 3
+-- An entry of WITH hides a table only after its own definition.
+CREATE FUNCTION written() RETURNS bigint LANGUAGE plpgsql AS $$
+  BEGIN RETURN (WITH item AS (SELECT * FROM item) SELECT count(*) FROM item WHERE v > 0); END $$;
+--> CREATE FUNCTION
+UPDATE item SET v = 1 + written();
+--> UPDATE 3
+SELECT v FROM item ORDER BY v;
+--> [v int4]
+--> 1
+--> 2
+--> 3
+-- The text of this call is computed.
+CREATE FUNCTION hidden() RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+  DECLARE query text := 'SELECT ' || 'writ' || 'ten()'; n bigint;
+  BEGIN EXECUTE query INTO n; RETURN n; END $$;
+--> CREATE FUNCTION
+UPDATE item SET v = 0;
+--> UPDATE 3
+UPDATE item SET v = 1 + hidden();
+--> UPDATE 3
+SELECT v FROM item ORDER BY v;
+--> [v int4]
+--> 1
+--> 2
+--> 3
+CREATE FUNCTION stop() RETURNS trigger LANGUAGE plpgsql AS $$
+  BEGIN EXECUTE format('SET LOCAL app.limit_v = %L', 0); RETURN new; END $$;
+--> CREATE FUNCTION
+CREATE TRIGGER stop BEFORE UPDATE ON item FOR EACH ROW EXECUTE FUNCTION stop();
+--> CREATE TRIGGER
+BEGIN;
+--> BEGIN
+SET LOCAL app.limit_v = '9';
+--> SET
+UPDATE item SET v = 100 WHERE v < current_setting('app.limit_v')::int;
+--> UPDATE 1
+COMMIT;
+--> COMMIT
