@@ -21,14 +21,14 @@ package final class CatalogText: StoredSQLParser {
 
   package func effects(of sql: StoredSQL) -> RoutineEffects {
     if let effects = known.withLock({ $0[sql] }) { return effects }
-    let effects: RoutineEffects? =
+    let found: RoutineEffects? =
       switch sql {
-      case .body(let function): try? function.program().effects
+      case .body(let function): try? function.runnable.program().effects
       case .query(let text): (try? self(text).first?.statement).map { RoutineEffects($0) }
       case .expression(let text):
         (try? self(StoredExpression.prefix + text).first?.statement).map { RoutineEffects($0) }
       }
-    guard let effects else { return .unknown }
+    let effects = found ?? .unknown
     known.withLock {
       if $0.count >= Self.maximumKept { $0 = [:] }
       $0[sql] = effects

@@ -40,7 +40,7 @@ struct PastMeaning {
     var (pending, seen) = ([first], Set<ObjectID>())
     while let next = pending.popLast() {
       let names = next.functions.union(next.relations)
-      guard !next.runsUnknownSQL, changedBuiltins.isDisjoint(with: names.map { $0.name.lowercased() }) else {
+      guard !next.hidesCalls, changedBuiltins.isDisjoint(with: names.map { $0.name.lowercased() }) else {
         return false
       }
       let views = graph.relations(next.relations).compactMap { past.views[$0] }.map { ($0.id, $0.name, $0.schemaID) }

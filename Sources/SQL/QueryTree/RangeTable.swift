@@ -34,25 +34,26 @@ package struct RangeTable {
     /// The `excluded` row of ON CONFLICT.
     case excluded
   }
-  package struct Entry {
-    package var name: String
-    package var columns: [Column]
-    package var source: Source
+  /// Never changed once it is in a table, so copies of the table share it. A struct would take nine retains for each look at it.
+  package final class Entry {
+    package fileprivate(set) var name: String
+    package fileprivate(set) var columns: [Column]
+    package fileprivate(set) var source: Source
     /// Whether a subquery uses columns of its neighbours in FROM.
-    package var isLateral = false
+    package fileprivate(set) var isLateral = false
     /// Whether shards run the subquery, so that it is an input of the compute node.
-    package var isIsland = false
+    package fileprivate(set) var isIsland = false
     /// Whether all rows of the subquery are computed first, and only once.
-    package var isMaterialized = false
+    package fileprivate(set) var isMaterialized = false
     /// For a table: its indexes that conditions must be written for.
-    package var indexes = TableIndexes()
+    package fileprivate(set) var indexes = TableIndexes()
     /// For a table: the order into which the compute node brings its rows before it joins them (`SortedLoops`).
-    package var scanOrder: [SortKey] = []
-    package var hints: IndexHints?
+    package fileprivate(set) var scanOrder: [SortKey] = []
+    package fileprivate(set) var hints: IndexHints?
     /// For a table in MySQL's EXPLAIN.
-    package var alias: String?
+    package fileprivate(set) var alias: String?
     /// For a subquery that is the body of a function: the type of its rows.
-    package var functionResult: SQLType?
+    package fileprivate(set) var functionResult: SQLType?
 
     package init(
       name: String, columns: [Column], source: Source, isLateral: Bool = false, isIsland: Bool = false,
@@ -61,6 +62,14 @@ package struct RangeTable {
       (self.name, self.columns, self.source) = (name, columns, source)
       (self.isLateral, self.isIsland, self.isMaterialized) = (isLateral, isIsland, isMaterialized)
       (self.indexes, self.functionResult) = (indexes, functionResult)
+    }
+
+    fileprivate func copy() -> Entry {
+      let copy = Entry(
+        name: name, columns: columns, source: source, isLateral: isLateral, isIsland: isIsland,
+        isMaterialized: isMaterialized, indexes: indexes, functionResult: functionResult)
+      (copy.scanOrder, copy.hints, copy.alias) = (scanOrder, hints, alias)
+      return copy
     }
   }
   /// A function that returns rows with one column, and with their number for WITH ORDINALITY.
@@ -134,21 +143,26 @@ package struct RangeTable {
   }
 
   /// Changes the source of an entry.
-  package mutating func replace(_ id: Int, _ source: Source) { entries[id].source = source }
+  package mutating func replace(_ id: Int, _ source: Source) { change(id) { $0.source = source } }
 
-  package mutating func setAlias(_ alias: String?, of id: Int) { entries[id].alias = alias }
+  package mutating func setAlias(_ alias: String?, of id: Int) { change(id) { $0.alias = alias } }
 
-  package mutating func setHints(_ hints: IndexHints, of id: Int) { entries[id].hints = hints }
+  package mutating func setHints(_ hints: IndexHints, of id: Int) { change(id) { $0.hints = hints } }
 
-  package mutating func makeLateral(_ id: Int) { entries[id].isLateral = true }
+  package mutating func setLateral(_ isLateral: Bool, of id: Int) { change(id) { $0.isLateral = isLateral } }
 
-  package mutating func setScanOrder(_ keys: [SortKey], of id: Int) { entries[id].scanOrder = keys }
+  package mutating func setScanOrder(_ keys: [SortKey], of id: Int) { change(id) { $0.scanOrder = keys } }
 
   /// Appends hidden columns, which names do not find.
-  package mutating func extend(_ id: Int, with columns: [Column]) { entries[id].columns += columns }
+  package mutating func extend(_ id: Int, with columns: [Column]) { change(id) { $0.columns += columns } }
 
-  /// It lends the entry: a copy would take nine retains.
-  package subscript(id: Int) -> Entry { _read { yield entries[id] } }
+  private mutating func change(_ id: Int, _ body: (Entry) -> Void) {
+    let changed = entries[id].copy()
+    body(changed)
+    entries[id] = changed
+  }
+
+  package subscript(id: Int) -> Entry { entries[id] }
 }
 
 extension VirtualRelation {

@@ -13,10 +13,9 @@ extension RoutineEffects {
     for case let sql? in parts.sql { add(sql) }
     for name in parts.procedures { add(function: name) }
     for text in parts.dynamic {
-      guard let statements = text.tree.onlyExpression?.template.flatMap(parse), !statements.isEmpty else {
-        addHiddenCalls()
-        continue
-      }
+      let template = text.tree.onlyExpression.map(DynamicText.init)
+      let statements = template.flatMap { parse($0.text) } ?? []
+      if statements.isEmpty || template?.hasComputedSQL == true { addHiddenCalls() }
       for statement in statements { add(.statement(statement)) }
     }
     if !parts.dynamic.isEmpty || parts.runsText { runsUnknownSQL = true }
@@ -119,27 +118,37 @@ private struct ProgramParts {
   }
 }
 
-extension Expression {
-  /// The text that this builds with `||` or `format`, with a name in the place of each computed part; nil if it is all computed.
-  fileprivate var template: String? {
-    var (rest, tail) = (self, "")
-    while case .binary(["||"], let left?, let right, _) = rest {
-      (rest, tail) = (left, (right.constantText ?? "x") + tail)
+/// The text that an expression builds with `||`, `concat` and `format`, with a stand-in for each computed part.
+private struct DynamicText {
+  private(set) var text = ""
+  /// Whether a computed part may be more than a quoted name or value.
+  private(set) var hasComputedSQL = false
+
+  init(_ expression: Expression) {
+    var pending = [expression]
+    while let part = pending.popLast() {
+      switch part {
+      case .binary(["||"], let left?, let right, _): pending += [right, left]
+      case .function(let call) where call.name.last == "concat": pending += call.arguments.reversed()
+      case .function(let call) where call.name.last == "format": add(format: call.arguments.first?.constantText ?? "%s")
+      case .function(let call) where ["quote_ident", "quote_literal", "quote_nullable"].contains(call.name.last):
+        text += "x"
+      default: if let constant = part.constantText { text += constant } else { add(format: "%s") }
+      }
     }
-    if let text = rest.constantText { return text + tail }
-    guard case .function(let call) = rest, call.name.last == "format", let format = call.arguments.first?.constantText
-    else { return nil }
-    var (text, isInSpecifier) = ("", false)
+  }
+
+  private mutating func add(format: String) {
+    var isInSpecifier = false
     for character in format {
       if !isInSpecifier, character != "%" {
         text.append(character)
       } else if isInSpecifier, "%sIL".contains(character) {
         text += character == "%" ? "%" : "x"
-        isInSpecifier = false
+        (isInSpecifier, hasComputedSQL) = (false, hasComputedSQL || character == "s")
       } else {
         isInSpecifier = true
       }
     }
-    return text + tail
   }
 }

@@ -23,10 +23,13 @@ extension SQLWriter {
   mutating func selectTryingLocksLast(_ given: Select, _ query: Query) throws(SQLError) -> SQLText? {
     guard place == .compute, query.limit != nil, !query.orderBy.isEmpty, given.distinct == .no, !given.isGrouped,
       !given.hasWindows, let conjuncts = given.condition?.conjuncts,
-      let test = TypedExpression.all(conjuncts.filter(\.triesAdvisoryLock))
+      let first = conjuncts.firstIndex(where: \.triesAdvisoryLock),
+      // The lock guards the volatile conditions behind it.
+      let test = TypedExpression.all(conjuncts[first...].filter(\.isVolatile))
     else { return nil }
     var (select, all) = (given, query)
-    (select.condition, select.targets) = (.all(conjuncts.filter { !$0.triesAdvisoryLock }), given.targets + [test])
+    select.condition = .all(Array(conjuncts[..<first]) + conjuncts[first...].filter { !$0.isVolatile })
+    select.targets.append(test)
     (all.limit, all.offset) = (nil, nil)
     guard let late = try LateTargets(select, query, rangeTable, isComputed: { replacements[$0] != nil }) else {
       return nil

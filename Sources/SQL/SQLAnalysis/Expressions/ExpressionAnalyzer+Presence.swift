@@ -15,7 +15,7 @@ extension ExpressionAnalyzer {
   }
 
   private func presenceMarks(ofRelation id: Int) -> [TypedExpression] {
-    var entry = analyzer.rangeTable[id]
+    let entry = analyzer.rangeTable[id]
     func columns(of relation: Int) -> [TypedExpression] {
       entry.columns.enumerated().map { .column(relation: relation, index: $0, $1.type) }
     }
@@ -26,8 +26,8 @@ extension ExpressionAnalyzer {
       guard case .select(let select) = query.body else { fallthrough }
       return hasNotNullTarget(select) ? [] : [addMark(to: id, query, select)]
     case .commonTable:
-      entry.isLateral = false
       let inner = analyzer.rangeTable.add(entry)
+      analyzer.rangeTable.setLateral(false, of: inner)
       let select = Select(targets: columns(of: inner), from: [.relation(inner)])
       return [addMark(to: id, Query(select), select)]
     // A function's record is one column, which is not NULL for a row of NULLs.

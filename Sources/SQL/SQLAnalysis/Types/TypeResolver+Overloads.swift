@@ -205,15 +205,16 @@ extension TypeResolver {
     let all: [Candidate]
     var types: [SQLType]
     if let left {
-      all = candidates(catalog.infixOperators(named: symbol), count: 2)
-      types = [left, right]
+      let signatures = catalog.infixOperators(named: symbol)
       // An exact match may assume that an unknown operand has the other's type.
-      let assumed = [left.oid == unknown ? right : left, right.oid == unknown ? left : right]
-      if (left.oid == unknown) != (right.oid == unknown),
-        let exact = all.first(where: { $0.types[0].oid == assumed[0].oid && $0.types[1].oid == assumed[1].oid })
+      let assumed = (left.oid == unknown ? right.oid : left.oid, right.oid == unknown ? left.oid : right.oid)
+      if assumed.0 != unknown,
+        let exact = signatures.firstIndex(where: { ($0.argumentTypes[0].oid, $0.argumentTypes[1].oid) == assumed })
       {
-        return exact
+        return Candidate(signature: signatures[exact], types: signatures[exact].argumentTypes)
       }
+      all = candidates(signatures, count: 2)
+      types = [left, right]
     } else {
       all = candidates(catalog.prefixOperators(named: symbol), count: 1)
       types = [right]

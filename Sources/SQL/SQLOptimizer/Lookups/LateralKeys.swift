@@ -21,7 +21,7 @@ struct LateralKeys {
     guard neighbours.isEmpty || loops.move(id, after: neighbours) else { return nil }
     rewriter.rangeTable.replace(id, .subquery(adding(keys, on: id, to: inner)))
     guard !neighbours.isEmpty else { return nil }
-    rewriter.rangeTable.makeLateral(id)
+    rewriter.rangeTable.setLateral(true, of: id)
     return loops.ordered
   }
 

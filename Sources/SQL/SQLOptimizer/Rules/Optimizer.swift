@@ -98,7 +98,7 @@ package struct Optimizer {
     for pass in Self.passes[stage.rawValue] {
       var rules: [(rule: any RewriteRule, scope: RuleScope)] = []
       for entry in pass {
-        guard let rule = entry.rule.init(context), isEnabled(entry) else { continue }
+        guard let rule = entry.rule.make(context), isEnabled(entry) else { continue }
         rules.reserveCapacity(pass.count)
         rules.append((rule, entry.scope))
       }

@@ -7,12 +7,16 @@ protocol RewriteRule: SendableMetatype {
   /// nil if the rule cannot apply. Every statement pays for this test, so it must be cheap.
   init?(_ context: RuleContext)
 
+  /// Calls the initializer. Through a metatype, each call of that would look up the type of its result.
+  static func make(_ context: RuleContext) -> (any RewriteRule)?
+
   /// nil keeps the query. A rule changes the subqueries of FROM in `Rewriter.rangeTable`.
   func apply(to query: Query) -> Query?
 }
 
 extension RewriteRule {
   static var name: String { "\(Self.self)" }
+  static func make(_ context: RuleContext) -> (any RewriteRule)? { Self(context) }
   static var settings: [Rule] { [] }
   static var scope: RuleScope { .everyQuery }
 }

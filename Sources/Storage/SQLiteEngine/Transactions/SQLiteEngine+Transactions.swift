@@ -46,10 +46,13 @@ extension SQLiteEngine {
   private func start(_ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession)
     throws(EngineFailure) -> FragmentProgress
   {
-    for tablet in fragment.tablets where !tablet.isFormer { try checkUsable(tablet.id) }
+    var isAsCommitted = transaction.views.isEmpty
+    for tablet in fragment.tablets where !tablet.isFormer {
+      if try checkUsable(tablet.id) != tablet.definitionIndex { isAsCommitted = false }
+    }
     transaction.formerTablets = try formerTablets(of: fragment)
     transaction.takeSnapshotIfNeeded(history)
-    try checkDefinitions(fragment, transaction)
+    if !isAsCommitted { try checkDefinitions(fragment, transaction) }
     let ignored = fragment.ignoresSnapshot ? transaction.snapshot.take() : nil
     defer { if let ignored { transaction.snapshot = ignored } }
     let progress: FragmentProgress
@@ -337,10 +340,12 @@ extension SQLiteEngine {
     return transaction
   }
 
-  func checkUsable(_ tablet: TabletID) throws(EngineFailure) {
+  /// Returns the tablet's `definitionIndex`.
+  @discardableResult
+  func checkUsable(_ tablet: TabletID) throws(EngineFailure) -> UInt64 {
     guard let summary = tablets[tablet] else { throw missing(tablet) }
     guard !summary.isUsable, let error = summary.refusal(of: "tablet \(tablet)", index: { _ in nil }) else {
-      return
+      return summary.definitionIndex
     }
     throw EngineFailure(error: error, tabletID: tablet)
   }

@@ -25,6 +25,7 @@ final class DecodedRequest {
   let slot: UInt32
   let sequence: UInt64
   let preparation: PrepareMessage?
+  let prepares: Bool
 
   init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
     (options, savepoints) = (message, message.savepoints)
@@ -36,7 +37,7 @@ final class DecodedRequest {
     (self.fragments, shape) = (fragments, RequestShape(message, fragments))
     readAt = message.hasReadAt ? Timestamp(wire: message.readAt) : nil
     clock = Timestamp(wire: message.clock)
-    preparation = message.hasPrepare ? PrepareMessage(wire: message.prepare) : nil
+    (preparation, prepares) = (message.hasPrepare ? PrepareMessage(wire: message.prepare) : nil, message.hasPrepare)
     session.noteError = noted.add
   }
 

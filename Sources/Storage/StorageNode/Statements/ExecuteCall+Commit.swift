@@ -30,7 +30,7 @@ extension ExecuteCall {
   private func leave(_ entry: OpenTransactions.Entry) -> Wait? {
     if request.commit {
       commit(entry)
-    } else if let preparation {
+    } else if prepares, let preparation {
       return { [self] () async throws(Stop) in
         service.transactions.rest(entry)
         try await prepare(preparation)

@@ -136,7 +136,7 @@ extension ExecuteCall {
 
   /// Ends the running fragment with its whole result.
   private func add(affected: UInt64, _ rows: EncodedRows?) {
-    guard isInSeries, shape.isSingleQuery, preparation == nil else {
+    guard isInSeries, shape.isSingleQuery, !prepares else {
       if let rows { add(rows) }
       return endFragment(affected: affected)
     }

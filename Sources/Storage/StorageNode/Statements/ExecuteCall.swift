@@ -50,7 +50,9 @@ final class ExecuteCall {
   let readAt: Timestamp?
   let savepoints: [UInt32]
   /// Set if the transaction is to be prepared after the fragments.
-  let preparation: PrepareMessage?
+  private(set) var preparation: PrepareMessage?
+  /// Asking `preparation` would copy it.
+  private(set) var prepares = false
   var pending = ShardResponse()
   var pendingBytes = 0
   let noted: NotedErrors
@@ -90,7 +92,7 @@ final class ExecuteCall {
   /// - Parameter use: nil outside of a series.
   init(
     service: StorageService, _ decoded: DecodedRequest, _ use: __shared SeriesUse?,
-    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: RPCContext
+    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: consuming RPCContext
   ) {
     self.service = service
     self.writer = writer
@@ -106,15 +108,19 @@ final class ExecuteCall {
       (readAt, savepoints) = (
         use.readAt ?? decoded.readAt, use.savepoints.isEmpty ? decoded.savepoints : use.savepoints
       )
-      preparation = use.preparation ?? decoded.preparation
       session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
       session.statementTimeMicroseconds = use.statementTimeMicroseconds
       if !use.labels.isEmpty { Self.set(use.labels, in: &fragments) }
     case .none:
       (isInSeries, id, metadataIndex, sequence) = (false, decoded.transaction, decoded.metadataIndex, decoded.sequence)
-      (readAt, savepoints, preparation) = (decoded.readAt, decoded.savepoints, decoded.preparation)
+      (readAt, savepoints) = (decoded.readAt, decoded.savepoints)
     }
     ticket = epoch > 0 && decoded.options.commit ? CommitTicket(epoch: epoch, slot: slot, sequence: sequence) : nil
+    if let given = use?.preparation {
+      (preparation, prepares) = (given, true)
+    } else if decoded.prepares {
+      (preparation, prepares) = (decoded.preparation, true)
+    }
     service.clock.observe(clock)
   }
 
@@ -311,7 +317,7 @@ final class ExecuteCall {
         || request.beforeSavepoint <= savepoints.count && shape.onlyReads
     else { throw protocolViolation("before_savepoint needs that savepoint, and fragments that only read") }
     if let violation = shape.violation { throw protocolViolation(violation) }
-    guard !shape.reportsChanges || !request.commit && preparation == nil else {
+    guard !shape.reportsChanges || !request.commit && !prepares else {
       throw protocolViolation("a write cannot commit before its global indexes have its changes")
     }
     guard

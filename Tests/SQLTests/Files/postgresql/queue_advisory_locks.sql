@@ -52,3 +52,8 @@ SELECT id FROM held ORDER BY id;
 --> 2
 ROLLBACK;
 --> ROLLBACK
+-- A volatile condition behind the lock runs only for locked rows.
+CREATE SEQUENCE claims;
+CREATE FUNCTION claim(int) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RETURN nextval('claims') > 1; END $$;
+SELECT id FROM job WHERE pg_try_advisory_xact_lock(id) AND claim(id) ORDER BY id LIMIT 1;
+SELECT last_value FROM claims;

@@ -41,3 +41,22 @@ UPDATE item SET v = 100 WHERE v < current_setting('app.limit_v')::int;
 --> UPDATE 1
 COMMIT;
 --> COMMIT
+DROP TRIGGER stop ON item;
+-- An aggregate has the effects of its functions, and no others.
+CREATE AGGREGATE total(int) (sfunc = int4pl, stype = int, initcond = '0');
+CREATE FUNCTION add_written(int, int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN $1 + written(); END $$;
+CREATE AGGREGATE seen(int) (sfunc = add_written, stype = int, initcond = '0');
+BEGIN;
+DECLARE totals CURSOR FOR SELECT total(id) FROM item;
+SET LOCAL application_name = 'other';
+FETCH totals;
+COMMIT;
+UPDATE item SET v = 0;
+UPDATE item SET v = 1 + (SELECT seen(g) FROM generate_series(item.id, item.id) g);
+SELECT v FROM item ORDER BY v;
+-- A computed part of dynamic SQL may call anything.
+CREATE FUNCTION partly() RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+  DECLARE n bigint; BEGIN EXECUTE format('SELECT %s', 'written()') INTO n; RETURN n; END $$;
+UPDATE item SET v = 0;
+UPDATE item SET v = 1 + partly();
+SELECT v FROM item ORDER BY v;
