@@ -54,6 +54,12 @@ ROLLBACK;
 --> ROLLBACK
 -- A volatile condition behind the lock runs only for locked rows.
 CREATE SEQUENCE claims;
+--> CREATE SEQUENCE
 CREATE FUNCTION claim(int) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RETURN nextval('claims') > 1; END $$;
+--> CREATE FUNCTION
 SELECT id FROM job WHERE pg_try_advisory_xact_lock(id) AND claim(id) ORDER BY id LIMIT 1;
-SELECT last_value FROM claims;
+--> [id int4]
+--> 2
+SELECT currval('claims');
+--> [currval int8]
+--> 2

@@ -42,21 +42,47 @@ UPDATE item SET v = 100 WHERE v < current_setting('app.limit_v')::int;
 COMMIT;
 --> COMMIT
 DROP TRIGGER stop ON item;
+--> DROP TRIGGER
 -- An aggregate has the effects of its functions, and no others.
-CREATE AGGREGATE total(int) (sfunc = int4pl, stype = int, initcond = '0');
+CREATE FUNCTION plus(int, int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT $1 + $2';
+--> CREATE FUNCTION
+CREATE AGGREGATE total(int) (sfunc = plus, stype = int, initcond = '0');
+--> CREATE AGGREGATE
 CREATE FUNCTION add_written(int, int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN $1 + written(); END $$;
+--> CREATE FUNCTION
 CREATE AGGREGATE seen(int) (sfunc = add_written, stype = int, initcond = '0');
+--> CREATE AGGREGATE
 BEGIN;
+--> BEGIN
 DECLARE totals CURSOR FOR SELECT total(id) FROM item;
+--> DECLARE CURSOR
 SET LOCAL application_name = 'other';
+--> SET
 FETCH totals;
+--> [total int4]
+--> 6
+--> FETCH 1
 COMMIT;
+--> COMMIT
 UPDATE item SET v = 0;
+--> UPDATE 3
 UPDATE item SET v = 1 + (SELECT seen(g) FROM generate_series(item.id, item.id) g);
+--> UPDATE 3
 SELECT v FROM item ORDER BY v;
+--> [v int4]
+--> 1
+--> 2
+--> 3
 -- A computed part of dynamic SQL may call anything.
 CREATE FUNCTION partly() RETURNS bigint LANGUAGE plpgsql STABLE AS $$
   DECLARE n bigint; BEGIN EXECUTE format('SELECT %s', 'written()') INTO n; RETURN n; END $$;
+--> CREATE FUNCTION
 UPDATE item SET v = 0;
+--> UPDATE 3
 UPDATE item SET v = 1 + partly();
+--> UPDATE 3
 SELECT v FROM item ORDER BY v;
+--> [v int4]
+--> 1
+--> 2
+--> 3
