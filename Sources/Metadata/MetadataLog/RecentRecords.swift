@@ -11,8 +11,8 @@ package struct RecentRecords: Sendable {
     package let previousIndex: UInt64
     package let hash: RecordHash
     package let body: [UInt8]
-    /// Routine records hold no secrets.
-    package let isRoutine: Bool
+    /// Such a record has nothing to hide from any reader.
+    package let isOnlyOutcomes: Bool
     let families: EventFamilies
     let subjects: [EventSubject]
 
@@ -21,7 +21,7 @@ package struct RecentRecords: Sendable {
       index = record.index
       term = record.term
       previousIndex = record.previousIndex
-      (hash, isRoutine) = (record.hash, record.isRoutine)
+      (hash, isOnlyOutcomes) = (record.hash, record.isOnlyOutcomes)
       self.body = body
       families = EventFamilies(of: record.events)
       subjects = EventSubject.of(record.events, image)

@@ -24,7 +24,7 @@ final class SealedRecords {
     var record = Kunlog_Metadata_V1_SealedRecord(
       index: element.index, term: element.term, hash: element.hash, body: element.body)
     if disclosure == .secrets, record.body.count < element.body.count { record.body = .init(element.body) }
-    do throws(WireError) { if !element.isRoutine { record = try record.disclosed(disclosure) } } catch {
+    do throws(WireError) { if !element.isOnlyOutcomes { record = try record.disclosed(disclosure) } } catch {
       throw RPCError(.dataLoss, error.description)
     }
     let message = try Message(.with { $0.record = record })
