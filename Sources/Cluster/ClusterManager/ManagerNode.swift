@@ -5,6 +5,8 @@ import Logging
 import Metadata
 import MetadataClient
 import Metrics
+import OperationsWire
+import ProtocolOperations
 import RPC
 
 /// Start-up parameters of a manager process.
@@ -99,6 +101,10 @@ package final class ManagerNode {
 
   /// Starts the health service and the monitoring.
   package func start() async throws {
+    server.handle(OperationMethods.hiddenValues) { [imports] request, _ in
+      let values = imports.hiddenValues[request.importName] ?? []
+      return .with { $0.values = values }
+    }
     try server.start()
     client.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
     client.start()

@@ -14,6 +14,8 @@ final class ImportControl: Sendable {
   /// What the manager does for the import.
   struct Services: Sendable {
     var append: @LoopActor @Sendable (StreamCommand) async throws -> Void
+    /// Gets a problem whose values the metadata log will lack.
+    var keepValues: @LoopActor @Sendable (_ problem: String) -> Void
     /// nil with `ends`: the login is dropped.
     var admit: @LoopActor @Sendable (_ ends: Bool) async throws -> Login?
     var featureLevel: @LoopActor @Sendable () -> UInt32
@@ -70,9 +72,13 @@ final class ImportControl: Sendable {
   /// Returns once `state` has it.
   func report(_ phase: Import.Phase, problem: String = "", pauses: Bool = false, outcome: Import.Outcome? = nil) throws
   {
+    let recorded = UserData.separated(problem)
     let command = StreamCommand.reportImport(
-      plan.name, phase, progress, problem: problem, pauses: pauses, outcome: outcome)
-    try onLoop { [services] in try await services.append(command) }
+      plan.name, phase, progress, problem: recorded.text, pauses: pauses, outcome: outcome)
+    try onLoop { [services] in
+      if !recorded.values.isEmpty { services.keepValues(problem) }
+      try await services.append(command)
+    }
   }
 
   /// For the time in which writes are stopped: it does not wait for a log that has no leader.

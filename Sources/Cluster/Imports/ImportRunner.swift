@@ -1,4 +1,5 @@
 import EventLoop
+import Logging
 import Metadata
 import MetadataClient
 import Metrics
@@ -16,6 +17,8 @@ package final class ImportRunner {
   private var epoch: UInt64?
   private var running: [String: ImportControl] = [:]
   private var failures: [String: (count: Int, at: UInt64)] = [:]
+  /// By import: the values that the metadata log lacks of the last problem that had any.
+  package private(set) var hiddenValues: [String: [String]] = [:]
 
   package init(client: MetadataClient, tls: TLSConfiguration?) {
     (self.client, logins) = (client, ClusterLogins(client, tls: tls))
@@ -27,7 +30,10 @@ package final class ImportRunner {
 
   /// nil: the manager does not act.
   package func act(in epoch: UInt64?) {
-    if epoch != self.epoch { for control in running.values { control.sockets.interrupt() } }
+    if epoch != self.epoch {
+      for control in running.values { control.sockets.interrupt() }
+      hiddenValues = [:]
+    }
     self.epoch = epoch
     adjust()
   }
@@ -67,6 +73,10 @@ package final class ImportRunner {
           let request = AppendRequest(
             principal: client.configuration.principal, managerEpoch: epoch, commands: [.stream(command)])
           _ = try await client.append(request)
+        },
+        keepValues: { [self] problem in
+          Logger(label: "import").warning("import \(name): \(UserData.shown(problem))")
+          if epoch == self.epoch { hiddenValues[name] = UserData.separated(problem).values }
         }, admit: { [logins] in try await logins.admit(name, ends: $0) },
         featureLevel: { [client] in client.image.featureLevel },
         sequences: { [client] ids in

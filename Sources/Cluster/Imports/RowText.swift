@@ -7,7 +7,7 @@ extension ImportedTable {
     guard !key.isEmpty else { return "a row" }
     let shown =
       String(decoding: text.prefix(Self.shownKeyBytes), as: UTF8.self) + (text.count > Self.shownKeyBytes ? "…" : "")
-    return "the row with key (\(key.map { stored[$0].name }.joined(separator: ", ")))=(\(shown))"
+    return "the row with key (\(key.map { stored[$0].name }.joined(separator: ", ")))=(\(UserData.marked(shown)))"
   }
 }
 

@@ -24,10 +24,9 @@ struct ValueLimit {
       bytes += table.sizeBytes
       do {
         guard bytes <= searchedBytes else { throw ImportFailure("too large") }
-        guard let (text, effect) = try source.rowBeyondLimits(in: table) else { continue }
-        findings.append(
-          effect == .normalized
-            ? .note("In \(table.text), \(text).") : .obstacle("In \(table.text), \(text). \(remedy)."))
+        guard let row = try source.rowBeyondLimits(in: table) else { continue }
+        let text = "In \(table.text), \(UserData.shown(row.text))."
+        findings.append(row.effect == .normalized ? .note(text) : .obstacle("\(text) \(remedy)."))
       } catch { skipped.append("\(table.text) (\(error))") }
     }
     guard !skipped.isEmpty else { return findings }

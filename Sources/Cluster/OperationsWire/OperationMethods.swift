@@ -24,6 +24,10 @@ package enum OperationMethods {
   package static let restart = RPCMethod<Kunlog_Operations_V1_RestartRequest, MachineStatus>(
     service: machine, method: "Restart")
 
+  package static let hiddenValues = RPCMethod<
+    Kunlog_Operations_V1_HiddenValuesRequest, Kunlog_Operations_V1_HiddenValuesResponse
+  >(service: "kunlog.operations.v1.Imports", method: "HiddenValues")
+
   private static let sessions = "kunlog.operations.v1.Sessions"
   package static let activity = RPCMethod<Kunlog_Operations_V1_ActivityRequest, NodeActivity>(
     service: sessions, method: "Activity")

@@ -1,5 +1,6 @@
 import Metadata
 import MetadataWire
+import ProtocolMetadata
 
 /// The latest records, for subscribers that keep up. Those further behind read the log.
 package struct RecentRecords: Sendable {
@@ -12,7 +13,7 @@ package struct RecentRecords: Sendable {
     package let hash: RecordHash
     package let body: [UInt8]
     /// Such a record has nothing to hide from any reader.
-    package let isOnlyOutcomes: Bool
+    private let isOnlyOutcomes: Bool
     let families: EventFamilies
     let subjects: [EventSubject]
 
@@ -29,6 +30,13 @@ package struct RecentRecords: Sendable {
 
     /// The approximate size in memory.
     var sizeBytes: Int { body.count + subjects.count * MemoryLayout<EventSubject>.stride }
+
+    /// The record as a subscriber gets it.
+    package func disclosed(_ disclosure: Disclosure) throws(WireError) -> Kunlog_Metadata_V1_SealedRecord {
+      var record = Kunlog_Metadata_V1_SealedRecord(index: index, term: term, hash: hash, body: body)
+      if disclosure == .secrets, record.body.count < body.count { record.body = .init(body) }
+      return isOnlyOutcomes ? record : try record.disclosed(disclosure)
+    }
 
     /// The record, decoded again each time.
     package var record: Record {

@@ -21,10 +21,8 @@ final class SealedRecords {
 
   func message(_ element: RecentRecords.Element) throws(RPCError) -> Message {
     if let known = messages[element.index] { return known }
-    var record = Kunlog_Metadata_V1_SealedRecord(
-      index: element.index, term: element.term, hash: element.hash, body: element.body)
-    if disclosure == .secrets, record.body.count < element.body.count { record.body = .init(element.body) }
-    do throws(WireError) { if !element.isOnlyOutcomes { record = try record.disclosed(disclosure) } } catch {
+    let record: Kunlog_Metadata_V1_SealedRecord
+    do throws(WireError) { record = try element.disclosed(disclosure) } catch {
       throw RPCError(.dataLoss, error.description)
     }
     let message = try Message(.with { $0.record = record })

@@ -19,6 +19,23 @@ import Testing
       .disclosed(disclosure)
   }
 
+  @Test(
+    "Readers get no password from the DDL that an older version has recorded in a transaction",
+    arguments: [Disclosure.withoutPasswords, .withoutVerifiers])
+  func olderTransaction(disclosure: Disclosure) throws {
+    let id = GlobalTransactionID(coordinator: NodeID(rawValue: 1), incarnation: 1, sequence: 1)
+    let statement = SchemaStatement(
+      text: "CREATE USER b IDENTIFIED BY 'ABAB'", principal: "ada", startedMicroseconds: 1)
+    let body = try RecordBody(
+      after: 6, .zero, timeMicroseconds: 1, principal: "compute-1", requestID: nil, cause: nil,
+      events: [.transaction(.definitionsAdded(id, [.schemaChange(.stated(statement))]))]
+    ).encoded()
+    let element = RecentRecords.Element(record: try Record(body: body, index: 7, term: 1), body: body, before: Image())
+    #expect(try contains(element.disclosed(.hashed).body))
+    let shown = try element.disclosed(disclosure)
+    #expect(try !contains(shown.body) && shown.isMasked && shown.opened().hash == element.hash)
+  }
+
   @Test("A reader verifies a record without its verifier, and reaches the image that it would be sent")
   func readers() throws {
     var fixture = try LogFixture()

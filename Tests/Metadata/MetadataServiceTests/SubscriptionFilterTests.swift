@@ -56,6 +56,24 @@ import Testing
     }
   }
 
+  @Test func `Only a subscriber to roles gets the seals of their verifiers`() async throws {
+    try await withMetaCluster(1) { cluster in
+      let client = try await cluster.bootstrapped()
+      let verifier = "MYSQL-NATIVE$" + String(repeating: "AB", count: 20)
+      _ = try await client.append([.createRole(RoleDraft(name: "ada", verifier: verifier))])
+      for family in [EventFamily.roles, .placement] {
+        let (stream, channel) = subscription(cluster) { ($0.families, $0.wantsImage) = ([family], true) }
+        defer { channel.close() }
+        guard case .image(let image)? = try await stream.next() else {
+          Issue.record("the stream does not start with an image")
+          return
+        }
+        let shown = try #require(image.roles.values.first { $0.name == "ada" }).verifier ?? ""
+        #expect(shown.count == (family == .roles ? "SEALED$".count + 64 : 0) && !shown.contains("ABAB"))
+      }
+    }
+  }
+
   @Test func namesThatThereAreNotAreRefusedWithThoseThatThereAre() async throws {
     try await withMetaCluster(1) { cluster in
       let client = try await cluster.bootstrapped()

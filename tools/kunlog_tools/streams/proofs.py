@@ -24,6 +24,8 @@ def mariadb(site: Site) -> None:
     source("SET sql_log_bin = 0; UPDATE t SET v = 'secret' WHERE id = 777")
     expect_failure("table proved.t: the row with key (id)=(777) differs", lambda: site.run("import", "cut", "proved"))
     expect("the problem shows a value", "secret" in str(site.state("proved")), False)
+    log = site.run("log", "show", "--kind", "ImportSet")
+    expect("the key in the log", ("(id)=(<hidden>) differs" in log, "(777)" in log), (True, False))
     source("DELETE FROM t WHERE id = 1")
     expect_failure("has no table other", lambda: site.run("import", "resync", "proved", "other", "t"))
     site.run("import", "resume", "proved")

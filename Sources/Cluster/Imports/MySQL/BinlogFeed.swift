@@ -170,7 +170,7 @@ final class BinlogFeed: ChangeFeed {
     func pause(_ cause: String) -> ImportFailure {
       ImportFailure(
         "an import cannot follow a statement at \(address.text) that \(cause): "
-          + PasswordMask.recorded(String(text.prefix(200))), .copyAgain)
+          + UserData.marked(PasswordMask.recorded(String(text.prefix(200)))), .copyAgain)
     }
     let mode: MySQLMode = [
       binlog.decoder.quoting.isANSI ? .ansiQuotes : [], binlog.decoder.quoting.hasEscapes ? [] : .noBackslashEscapes,

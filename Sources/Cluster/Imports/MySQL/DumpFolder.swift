@@ -57,7 +57,7 @@ struct DumpFolder {
         do {
           try rows(of: DumpedInsert(statement), table, isBinary ? characterSets : nil, each)
         } catch let error as FormatError {
-          throw ImportFailure("\(path)/\(file): \(error)")
+          throw ImportFailure("\(path)/\(file): \(UserData.marked("\(error)"))")
         }
       }
     }

@@ -178,7 +178,8 @@ final class MySQLDatabase: Database {
     let labelled = table.stored.filter { $0.baseType == "enum" }.map { "'\($0.name)'" }
     for warning in try texts("SHOW WARNINGS")
     where warning[0] != "Note" && !labelled.contains(where: warning[2].contains) {
-      throw ImportFailure("a value would change: \(warning[2])")
+      let text = RecordedMessage.cut(warning[2], keeping: Set(table.stored.map(\.name)))
+      throw ImportFailure("a value would change: \(text)")
     }
   }
 

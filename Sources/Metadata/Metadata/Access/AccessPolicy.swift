@@ -120,6 +120,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case join = "kunlog.operations.v1.Sessions/Join"
   case admitImport = "kunlog.operations.v1.Sessions/AdmitImport"
   case verifyIndex = "kunlog.operations.v1.Sessions/VerifyIndex"
+  case hiddenValues = "kunlog.operations.v1.Imports/HiddenValues"
   case healthCheck = "grpc.health.v1.Health/Check"
   case healthWatch = "grpc.health.v1.Health/Watch"
   case reflection = "grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
@@ -146,6 +147,7 @@ extension AccessPolicy {
     case .transactions: [.compute, .manager, .admin, .operator, .reader]
     case .keepForBackup, .readSnapshot, .readShardLog, .tabletConflicts, .resumeTablet: .admin
     case .readMetadataCopy, .readOutcomes: .admin
+    case .hiddenValues: [.admin, .operator]
     case .sessionActivity, .stopSession: [.compute, .admin]
     case .describeNode, .storageStatus, .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
     }

@@ -138,6 +138,8 @@ package enum FeatureLevel {
   package static let audits: UInt32 = 30
   /// Shards check the reads of a SERIALIZABLE transaction against the oldest snapshot that it has read.
   package static let changingSnapshots: UInt32 = 30
+  /// A request to a shard names only the innermost open savepoint.
+  package static let innermostSavepoints: UInt32 = 30
 }
 
 extension Image {

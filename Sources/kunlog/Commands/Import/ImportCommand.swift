@@ -31,7 +31,10 @@ struct ImportList: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     try await client.catchUp()
-    let imports = client.image.streams.sortedImports.map(ImportDocument.init)
+    var imports: [ImportDocument] = []
+    for state in client.image.streams.sortedImports {
+      imports.append(ImportDocument(await state.withHiddenValues(client)))
+    }
     guard !json else { return print(JSONOutput.text(imports)) }
     guard !imports.isEmpty else { return print("There are no imports. To begin one: kunlog import check URL") }
     var table = TextTable(header: ["name", "source", "database", "state"])
@@ -75,10 +78,12 @@ struct ImportWatch: AsyncParsableCommand {
       guard let state = client.image.streams.imports[name] else {
         throw CommandFailure(description: "There is no import \(name). See kunlog import list.")
       }
-      let line = ImportDocument(state).line
-      guard !state.isPaused else { throw CommandFailure(description: "Import \(name) has stopped: \(line)") }
-      if line != shown { StandardStream.output.write("\(name): \(line)\n") }
-      shown = line
+      if case let recorded = ImportDocument(state).line, recorded != shown {
+        let line = ImportDocument(await state.withHiddenValues(client)).line
+        guard !state.isPaused else { throw CommandFailure(description: "Import \(name) has stopped: \(line)") }
+        StandardStream.output.write("\(name): \(line)\n")
+        shown = recorded
+      }
       if isDone(state) { return state }
       guard state.phase != .aborted else { throw CommandFailure(description: "Import \(name) was aborted.") }
       if state.phase.hasEnded { return state }

@@ -30,7 +30,9 @@ struct ImportChoice: ParsableArguments {
     case .cut where hasSwitched:
       print("\(stood) Point the application at database \(state.plan.database) of the cluster.")
     case .reverse where hasSwitched: print("\(stood) Point the application at \(state.plan.source) again.")
-    case .cut, .reverse: throw CommandFailure(description: "Writes stay where they were: \(state.problem)")
+    case .cut, .reverse:
+      let problem = await state.withHiddenValues(client).problem
+      throw CommandFailure(description: "Writes stay where they were: \(problem)")
     default: break
     }
   }
