@@ -13,7 +13,7 @@ from kunlog_tools.bench.common import Failure
 from kunlog_tools.cluster import quick_start
 from kunlog_tools.program import add_kunlog_option, find_kunlog
 
-from . import clients, operations, servers
+from . import clients, migrations, operations, servers
 from .site import Site
 
 APPLICATIONS: dict[str, Callable[[Site], None]] = {
@@ -30,6 +30,8 @@ def main() -> int:
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(APPLICATIONS)}")
     add_kunlog_option(parser)
     parser.add_argument("--port", type=int, help="use the running quick start with this port for PostgreSQL's protocol")
+    parser.add_argument(
+        "--migrations", type=int, metavar="PORT", help="only time three migrations, beside the PostgreSQL at this port")
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - set(APPLICATIONS):
         parser.error(f"unknown applications: {', '.join(sorted(unknown))}")
@@ -37,6 +39,9 @@ def main() -> int:
     with ExitStack() as stack:
         scratch = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-applications-", dir="/var/tmp"))
         port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog), scratch, loops=2)).port
+        if arguments.migrations:
+            migrations.compare(Path(scratch), port, arguments.migrations)
+            return 0
         for name in arguments.names or APPLICATIONS:
             began = time.monotonic()
             try:

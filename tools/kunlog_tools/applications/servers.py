@@ -4,15 +4,18 @@ import json
 import time
 from contextlib import AbstractContextManager
 from functools import partial
+from pathlib import Path
 
 from kunlog_tools.bench.common import free_ports
 
 from .site import USERS, Site, as_users, expect, request, unpacked
 
+PREFECT = "prefect==3.9.9"
 
-def synapse(site: Site) -> None:
-    """Users join a room, write, and search for messages and for each other."""
-    programs, (port,) = site.install("matrix-synapse==1.163.2", "psycopg2-binary"), free_ports(1)
+
+def synapse_server(site: Site, port: int) -> Path:
+    """Creates an empty database, and server.yaml for it. Returns the folder of Synapse's programs."""
+    programs = site.install("matrix-synapse==1.163.2", "psycopg2-binary")
     site.database("TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'")
     unlimited = {"per_second": 1000, "burst_count": 1000}
     (site.folder / "server.yaml").write_text(json.dumps({
@@ -22,8 +25,14 @@ def synapse(site: Site) -> None:
         "rc_message": unlimited, "rc_joins": {"local": unlimited},
         "listeners": [{"port": port, "bind_addresses": ["127.0.0.1"], "type": "http", "resources": [{"names": ["client"]}]}],
         "database": {"name": "psycopg2", "args": {"dsn": site.url()}}}))
-    server = [programs / "synapse_homeserver", "-c", "server.yaml"]
-    site.run(*server, "--generate-keys")
+    site.run(programs / "synapse_homeserver", "-c", "server.yaml", "--generate-keys")
+    return programs
+
+
+def synapse(site: Site) -> None:
+    """Users join a room, write, and search for messages and for each other."""
+    (port,) = free_ports(1)
+    server = [synapse_server(site, port) / "synapse_homeserver", "-c", "server.yaml"]
     api = f"http://127.0.0.1:{port}/_matrix/client/v3"
     with site.serving(f"http://127.0.0.1:{port}/_matrix/client/versions", *server):
         account = {"password": "secret", "auth": {"type": "m.login.dummy"}}
@@ -85,7 +94,7 @@ print(len(Page.objects.live().search("shoes")), len(Page.objects.live().autocomp
 
 def prefect(site: Site) -> None:
     """Users run flows with tasks."""
-    programs, (port,) = site.install("prefect==3.9.9"), free_ports(1)
+    programs, (port,) = site.install(PREFECT), free_ports(1)
     site.database()
     api = f"http://127.0.0.1:{port}/api"
     settings = {
