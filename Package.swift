@@ -6,7 +6,7 @@ import PackageDescription
 /// Swift 6 language mode for all; a warning is an error.
 let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)]
 
-/// Whether this is the quick build of tools/build: no target is optimized, and all checks at run time are on.
+/// Whether this is the quick build of tools/build: only SQLTypes is optimized, and all checks at run time are on.
 /// It uses SwiftPM's release configuration, which compiles each target as a whole and leaves the dependencies optimized.
 let isQuick = Context.environment["KUNLOG_QUICK"] != nil
 
@@ -181,7 +181,8 @@ let package = Package(
     area(
       "Values",
       [
-        target("SQLTypes", ["BinaryCoding"]),
+        // Its loops run for each byte of a value. Without the optimizer, a large one would stall the event loop.
+        target("SQLTypes", ["BinaryCoding"], quick: optimizedForSize),
         target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
         target("RareFunctions", ["SQLTypes"], optimizedForSize),
         target("RareMySQL", ["MySQLValues", "SQLTypes"], unoptimized),
@@ -643,7 +644,8 @@ let package = Package(
           [
             "AuditFiles", "BinaryCoding", "Cancellation", "CatalogAccess", "ClientConnections", "ComputeNode",
             "Coordination",
-            "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata", "MetadataAudit",
+            "Definitions", "EventLoop", "Execution", "LocalSQL", "LoopPeers", "Maintenance", "Metadata",
+            "MetadataAudit",
             "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "PreparedStatements", "ProtocolStorage",
             "Running", "SQLOptimizer", "SQLTypes", "SessionCore", "SessionModel", "ShardClient", "StorageModel",
             "StorageWire", "SystemViews", "TestChance", "TestCluster", "TransactionModel", "UtilityCommands",
@@ -675,7 +677,7 @@ let package = Package(
             "CLibPQ", "EventLoop", "Metadata", "MetadataClient", "Metrics", "MySQLBinlog", "MySQLClient",
             "MySQLParser", "MySQLValues", "OperationsWire", "SQLParser", "SQLTree",
             "ProtocolOperations", "RPC",
-            "SQLTypes", "StreamFormats",
+            "SQLTypes", "StreamFormats", logging,
           ], optimizedForSize),
         target(
           "Backup",

@@ -13,6 +13,9 @@ package protocol MetadataAccess: AnyObject {
   /// `image.index`, without a copy of the image.
   var imageIndex: UInt64 { get }
 
+  /// `image.featureLevel`, without a copy of the image.
+  var featureLevel: UInt32 { get }
+
   /// Index of the last local record that holds more than outcomes of transactions. What follows from the catalog holds until
   /// it changes.
   var catalogIndex: UInt64 { get }

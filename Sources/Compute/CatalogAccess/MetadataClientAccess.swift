@@ -30,6 +30,7 @@ package final class MetadataClientAccess: MetadataAccess {
 
   package var image: Image { client.image }
   package var imageIndex: UInt64 { client.image.index }
+  package var featureLevel: UInt32 { client.image.featureLevel }
 
   private func changed(_ change: MetadataClient.Change) {
     catalogIndex = change.after.index

@@ -35,7 +35,7 @@ package final class CatalogWriter {
 
   /// Whether definitions take effect with the commit of the running block, or of the query of several statements.
   package var definesInBlock: Bool {
-    session.isInBlock && session.services.metadata.image.featureLevel >= FeatureLevel.definitions
+    session.isInBlock && session.services.metadata.featureLevel >= FeatureLevel.definitions
   }
 
   /// Records definitions, in this role's name. In a transaction block they take effect with its commit, except those of

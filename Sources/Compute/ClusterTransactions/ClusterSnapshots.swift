@@ -186,6 +186,8 @@ package final class ClusterSnapshots {
   private let counter: HoldingCounter
   private var lasting: [Weak] = []
   private var renewal: LoopTimer?
+  /// Whether the timer fires only for renewals, because no snapshot is left that could become long.
+  private var areAllLong = false
   private var lastRenewal: (time: UInt64, long: [Timestamp]) = (0, [])
   /// Shards that have let a question wait too long. Nobody waits for them until they answer.
   private var silent: Set<ShardID> = []
@@ -263,7 +265,7 @@ package final class ClusterSnapshots {
       await withUnsafeContinuation { continuation in
         rounds.join(shardCount: metadata.image.shards.count) { [self] in
           // A timestamp from wall clocks is more likely to cover the commits of a shard that is not asked.
-          await takeNow(proposing: silent.isEmpty && metadata.image.featureLevel >= FeatureLevel.scaling)
+          await takeNow(proposing: silent.isEmpty && metadata.featureLevel >= FeatureLevel.scaling)
         } then: {
           continuation.resume(returning: $0)
         }
@@ -389,12 +391,15 @@ package final class ClusterSnapshots {
   }
 
   private func keep(_ snapshot: ClusterSnapshot) {
+    if renewal == nil { lastRenewal = (Loop.now, []) }
     lasting.append(Weak(snapshot: snapshot))
-    guard renewal == nil else { return }
-    lastRenewal = (Loop.now, [])
-    renewal = LoopTimer(afterMilliseconds: Self.lookMilliseconds, repeatMilliseconds: Self.lookMilliseconds) {
-      [weak self] in self?.renew()
-    }
+    if renewal == nil || areAllLong { look(everyMilliseconds: Self.lookMilliseconds) }
+    areAllLong = false
+  }
+
+  private func look(everyMilliseconds interval: Int) {
+    renewal?.cancel()
+    renewal = LoopTimer(afterMilliseconds: interval, repeatMilliseconds: interval) { [weak self] in self?.renew() }
   }
 
   /// Tells the shards which is the oldest snapshot, and at once which have become long.
@@ -402,8 +407,12 @@ package final class ClusterSnapshots {
     lasting.removeAll { $0.snapshot?.isTooOld != false }
     let long = Set(lasting.compactMap(\.snapshot).filter(\.isLong).map(\.timestamp)).sorted()
       .prefix(Self.mostLongSnapshots)
-    let isDue = Loop.now - lastRenewal.time >= UInt64(Self.renewalMilliseconds) * 1_000_000
+    let isDue = areAllLong || Loop.now - lastRenewal.time >= UInt64(Self.renewalMilliseconds) * 1_000_000
     guard isDue || !long.allSatisfy(lastRenewal.long.contains) else { return }
+    if !areAllLong, lasting.allSatisfy({ $0.snapshot?.isLong != false }) {
+      areAllLong = true
+      look(everyMilliseconds: Self.renewalMilliseconds)
+    }
     lastRenewal = (Loop.now, Array(long))
     tabletRounds = tabletRounds.filter { !$0.value.isIdle }
     guard let oldest = lasting.compactMap({ $0.snapshot?.timestamp }).min() else {

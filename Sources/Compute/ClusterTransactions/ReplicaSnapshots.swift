@@ -81,7 +81,7 @@ package final class ReplicaSnapshots {
 
   /// The moment to read, in microseconds since 1970; nil: any recent one.
   private func checkedTime(of reading: ReplicaReading, now: Int64) throws(SQLError) -> Int64? {
-    guard metadata.image.featureLevel >= FeatureLevel.followerReads else {
+    guard metadata.featureLevel >= FeatureLevel.followerReads else {
       throw SQLError(
         .featureNotSupported, "\(reading.settingName) needs feature level \(FeatureLevel.followerReads)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")

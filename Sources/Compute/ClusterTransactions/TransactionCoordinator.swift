@@ -58,12 +58,12 @@ package final class TransactionCoordinator {
     definitions: GlobalTransactionID? = nil, firstPhase: FirstPhase? = nil,
     failure: (ShardFailure, ShardID) -> SQLError
   ) async throws(SQLError) {
-    guard metadata.image.featureLevel >= FeatureLevel.coordination else {
+    guard metadata.featureLevel >= FeatureLevel.coordination else {
       for shard in written { shards.rollback(transactionID, on: shard) }
       throw SQLError(
         .featureNotSupported,
         "a transaction may write one shard only, as the cluster is at feature level "
-          + "\(metadata.image.featureLevel)",
+          + "\(metadata.featureLevel)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
     do { try await metadata.checkReachable() } catch {

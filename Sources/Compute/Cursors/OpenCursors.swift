@@ -1,4 +1,5 @@
 import EventLoop
+import SQLTree
 import SessionCore
 
 /// A session's cursors of SQL.
@@ -6,6 +7,8 @@ import SessionCore
 package final class OpenCursors {
   package let session: SessionState
   package var byName: [ExactText: SessionCursor] = [:]
+  /// The cursor whose rows a shard may still be sending within the transaction.
+  package var occupant: SessionCursor?
 
   package init(_ session: SessionState) {
     self.session = session
@@ -16,6 +19,21 @@ package final class OpenCursors {
       throw SQLError(.invalidCursorName, "cursor \"\(name)\" does not exist")
     }
     return cursor
+  }
+
+  /// Lets the transaction send other requests: it stores the `occupant`'s remaining rows, unless the statement only concerns that
+  /// cursor or ends it.
+  ///
+  /// - Parameter statement: nil: a suspended one goes on.
+  package func makeRoom(for statement: Statement?, _ scope: StatementScope) async throws(SQLError) {
+    guard let cursor = occupant else { return }
+    switch statement {
+    case .cursor(.fetch(cursor.declaration.name, _, _))?, .cursor(.close)?: return
+    case .transaction(let control)? where control.endsBlock: close { $0 === cursor }
+    default: try await cursor.reading(for: scope) { () throws(SQLError) in await cursor.storeRemainingRows() }
+    }
+    occupant = nil
+    try scope.check()
   }
 
   // MARK: Ends
@@ -37,7 +55,7 @@ package final class OpenCursors {
 
   package func closeAll() {
     for cursor in byName.values { cursor.close() }
-    byName = [:]
+    (byName, occupant) = ([:], nil)
   }
 
   /// Closes the cursors of a transaction that has ended, except those declared WITH HOLD after a commit.
@@ -61,6 +79,16 @@ package final class OpenCursors {
     for (name, cursor) in byName where isOver(cursor) {
       cursor.close()
       byName[name] = nil
+      if cursor === occupant { occupant = nil }
+    }
+  }
+}
+
+extension TransactionStatement {
+  fileprivate var endsBlock: Bool {
+    switch kind {
+    case .commit, .rollback: true
+    default: false
     }
   }
 }

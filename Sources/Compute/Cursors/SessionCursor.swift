@@ -42,6 +42,8 @@ package final class SessionCursor {
   private weak var session: SessionState?
   /// nil once all rows have been read.
   private var source: (any BatchSource)?
+  /// The error that comes after the rows of `source`.
+  private var laterFailure: SQLError?
   /// What the query holds; it lasts longer than the statement that declares the cursor.
   private let scope: StatementScope
   /// Only the work that has opened the cursor can give back the values of sequences in its rows: undoing a FETCH keeps the rows.
@@ -91,6 +93,16 @@ package final class SessionCursor {
   package func begin() async throws(SQLError) { try await read(isComputedByFetch ? 0 : 1, from: 0) }
 
   package func readToEnd() async throws(SQLError) { try await read(.max, from: place) }
+
+  package var occupiesTransaction: Bool { source != nil && scope.occupiesTransaction }
+
+  /// Ends the query's requests. An error waits for the FETCH that gets so far.
+  func storeRemainingRows() async {
+    guard let rest = source else { return }
+    let store = kept.emptyCopy()
+    do { try await store.append(all: rest, scope.cancellation) } catch { laterFailure = error }
+    if source != nil { source = store.source() }
+  }
 
   package func note(_ statement: AnalyzedStatement) {
     let writes = statement.writes
@@ -229,6 +241,7 @@ package final class SessionCursor {
       do throws(SQLError) {
         try scope.check()
         guard let batch = try await next(of: source, wanted: count - readCount) else {
+          if let laterFailure { throw laterFailure }
           source.close()
           self.source = nil
           scope.finish()

@@ -26,8 +26,6 @@ package final class LoopMembership {
   /// It is cut off after so many unanswered questions in a row.
   private static let cutOffQuestions = 2
   private static let cutOffReason = "it reaches neither the metadata log nor a shard"
-  /// The lease is renewed for so many ticks after a statement.
-  private static let renewalsAfterUse = 20
 
   private let services: LoopServices
   private let logger = Logger(label: "compute")
@@ -47,7 +45,7 @@ package final class LoopMembership {
   private var isJoining = false
   private var timer: LoopTimer?
   private var lease = EpochLease()
-  private var renewalsLeft = 0
+  private var renewals = LeaseRenewals()
   private var question: Task<Void, Never>?
   private var unansweredQuestions = 0 { didSet { if unansweredQuestions < oldValue { changes.wake() } } }
   /// The shard that answered the last question.
@@ -126,8 +124,7 @@ package final class LoopMembership {
     guard let links else { return }
     let isSilent = links.log.silenceMilliseconds > Self.silenceMilliseconds
     if !isSilent { unansweredQuestions = 0 }
-    if isSilent || renewalsLeft > 0 { ask() }
-    renewalsLeft = max(0, renewalsLeft - 1)
+    if renewals.tick() || isSilent { ask() }
     if number > 0 { links.shards.reach.tick(links.shards, epoch: number) }
     services.fences.tick()
     services.peers.tick()
@@ -222,7 +219,7 @@ package final class LoopMembership {
   /// Whether the epoch cannot have been retired by that time, see `EpochLease`. Followers and the loop's own catalog know no fences.
   package func hasLease(of epoch: UInt64, at time: UInt64 = Loop.now) -> Bool {
     guard epoch > 0 else { return true }
-    renewalsLeft = Self.renewalsAfterUse
+    renewals.isUsed = true
     return lease.covers(epoch, at: time)
   }
 

@@ -334,36 +334,36 @@ extension QueryExecution {
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowStore? {
     guard let transaction = session.transaction else { return try await allRows(of: query, plan, scope) }
-    let (effects, savepoint) = (session.routines.effects, engine.transactions.setSavepoint(in: transaction))
-    defer { transaction.machine.release(savepoint) }
-    var reading = self
-    reading.note = SharedSnapshot()
-    let rows = try await reading.allRows(of: query, plan, scope)
-    if !held.isEmpty, try await identities(of: rows, locks, scope)?.isSubset(of: held) == true { return rows }
+    let lock: Claim = { (rows) throws(AttemptFailure) in try await self.lock(rows, plan, locks, scope) }
     // It must not wait with its gaps locked, because the holder of a row may write into them.
     let isTrial =
       locks.wait == .block && (locksGaps || locks.targets.contains { plan.relations[$0.relation].tablets.count > 1 })
-    let needsUndo = session.routines.effects != effects || write != nil || isTrial
-    if !needsUndo { transaction.machine.release(savepoint) }
-    let lock: Claim = { (rows) throws(AttemptFailure) in try await self.lock(rows, plan, locks, scope) }
-    do throws(AttemptFailure) {
-      func claimRows() async throws(AttemptFailure) -> Bool {
-        try await claim(rows, readAt: reading.note?.snapshot, by: write ?? lock, transaction)
+    let (note, effects) = (SharedSnapshot(), session.routines.effects)
+    var found: RowStore?
+    let tried = try await engine.transactions.attempt { () -> Bool? in
+      var reading = self
+      reading.note = note
+      let rows = try await reading.allRows(of: query, plan, scope)
+      found = rows
+      if !held.isEmpty, try await identities(of: rows, locks, scope)?.isSubset(of: held) == true { return true }
+      let needsUndo = session.routines.effects != effects || write != nil || isTrial
+      do throws(AttemptFailure) {
+        func claimRows() async throws(AttemptFailure) -> Bool {
+          try await claim(rows, readAt: note.snapshot, by: write ?? lock, transaction)
+        }
+        if try await isTrial ? engine.writer.withoutWaiting(claimRows) : claimRows() { return true }
+      } catch {
+        guard case .failed(let failure) = error,
+          failure.sqlState == .lockNotAvailable
+            ? locks.wait == .skipLocked || isTrial : failure.losesSnapshot && !transaction.isRepeatableRead
+        else { throw error }
       }
-      if try await isTrial ? engine.writer.withoutWaiting(claimRows) : claimRows() { return rows }
-    } catch {
-      guard case .failed(let failure) = error,
-        failure.sqlState == .lockNotAvailable
-          ? locks.wait == .skipLocked || isTrial : failure.losesSnapshot && !transaction.isRepeatableRead
-      else { throw error }
+      // If it has only read, it keeps the locks that it has waited for.
+      return needsUndo ? nil : false
     }
-    if needsUndo {
-      try await failingAsync { () throws(SQLError) in
-        try await engine.transactions.rollBack(transaction, to: savepoint)
-      }
-    }
-    if locks.wait != .skipLocked, try await lock(rows) {
-      held.formUnion(try await identities(of: rows, locks, scope) ?? [])
+    if tried.value == true { return found }
+    if let found, locks.wait != .skipLocked, try await lock(found) {
+      held.formUnion(try await identities(of: found, locks, scope) ?? [])
     }
     return nil
   }

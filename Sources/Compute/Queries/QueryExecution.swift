@@ -85,7 +85,8 @@ package struct QueryExecution {
       return try await mergeByEntries(fragments, merge, scope)
     case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
     case .local(let inputs, let sql, let values, let lookups):
-      let query = LocalQuery(reading: self, inputs: inputs, scope: scope)
+      var query = LocalQuery(reading: self, inputs: inputs, scope: scope)
+      if scope.isOfCursor { query.reading.isReadAtOnce = false }
       return try await query.open(sql, values, lookups: lookups, columnCount: plan.columnCount)
     }
   }
@@ -117,8 +118,9 @@ package struct QueryExecution {
     async throws(AttemptFailure) -> any BatchSource
   {
     // A transaction sends one request at a time to each shard.
-    if !isReadAtOnce, readers.contains(where: { !$0.request.transactionID.isEmpty }) {
-      return try await stored(readers, columnCount, scope).store.source()
+    if readers.contains(where: { !$0.request.transactionID.isEmpty }) {
+      guard isReadAtOnce else { return try await stored(readers, columnCount, scope).store.source() }
+      scope.occupiesTransaction = true
     }
     return FragmentSource(readers, columnCount: columnCount)
   }
@@ -354,12 +356,13 @@ package struct QueryExecution {
       session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
     let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
     if let transaction = session.transaction, locks || mustJoin(shard) {
-      transaction.address(request, transaction.machine.header(for: shard))
+      let header = transaction.machine.header(for: shard)
+      transaction.address(request, header, featureLevel: session.services.metadata.featureLevel)
       request.givesWay = locks && engine.writer.givesWay
       // It may still write temporary tables.
       request.isReadOnly = transaction.isReadOnly && session.temporary.schemaID == nil
-      if !locks, let place = hiddenSince.flatMap(request.savepoints.firstIndex) {
-        request.beforeSavepoint = UInt32(place + 1)
+      if !locks, let hiddenSince, transaction.machine.isOpen(savepoint: hiddenSince) {
+        request.hideChanges(since: hiddenSince)
       }
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
       transaction.send(

@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import PreparedStatements
 import SQLAnalysis
+import SQLTree
 import SQLTypes
 import SessionCore
 import ShardClient
@@ -38,15 +39,28 @@ package struct PipelinedWrites {
     return analyzed.dependencies.advancedSequences.isEmpty
   }
 
+  /// Runs an INSERT with ON CONFLICT DO NOTHING in place of one whose duplicates are ignored. False: nothing was written.
+  package func skipDuplicates(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> Bool {
+    // Under a snapshot, ON CONFLICT fails at a row that the transaction does not see. And it does not undo what the values have done.
+    let image = session.image
+    guard session.transaction?.isRepeatableRead == false, let tree = command.tree,
+      RoutineEffects(tree).onSession.isDisjoint(with: .changes),
+      analyzed.dependencies.called.allSatisfy({ image.functions[$0]?.volatility != .volatile })
+    else { return false }
+    return try await run(runs, needsAllRows: false, scope) != nil
+  }
+
   /// nil: they have been undone.
-  package func run(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> WriteOutcome? {
+  package func run(_ runs: [[StoredValue]], needsAllRows: Bool = true, _ scope: StatementScope) async throws(SQLError)
+    -> WriteOutcome?
+  {
     runner.transactions.beginStatement(isLast: false)
     guard session.transaction != nil else { return nil }
     do {
       return try await runner.transactions.attempt(.givenBack) { () -> WriteOutcome? in
         do throws(AttemptFailure) {
           let outcome = try await write(runs, scope)
-          return outcome.affected == runs.count ? outcome : nil
+          return outcome.affected == runs.count || !needsAllRows ? outcome : nil
         } catch {
           try scope.check()
           // One by one, such an error would come only after another wait.

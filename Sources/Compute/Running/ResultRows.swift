@@ -1,3 +1,4 @@
+import Cursors
 import EventLoop
 import PreparedStatements
 import RowStreams
@@ -37,12 +38,11 @@ final class ResultRows: RowSource {
 
   func nextBatch(maximumRows: Int) async throws(SQLError) -> RowBatch? {
     guard !isOver else { return nil }
-    if isPaused {
-      isPaused = false
-      runner.session.resume(scope)
-    }
+    let resumes = exchange(&isPaused, with: false)
+    if resumes { runner.session.resume(scope) }
     do {
       try scope.check()
+      if resumes { try await runner.cursors.makeRoom(for: nil, scope) }
       if pending == nil {
         pending = try await source.next()
         offset = 0

@@ -159,7 +159,8 @@ extension StatementRunner {
     _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
     then: @escaping @LoopActor (ShortAnswer) -> Void
   ) -> ShortAnswer? {
-    guard let command = statement as? PreparedCommand, session.statementsLeft == 0, session.isReady
+    guard let command = statement as? PreparedCommand, session.statementsLeft == 0, session.isReady,
+      cursors.occupant == nil
     else { return .unfinished }
     if case .transaction(let control)? = command.tree {
       if let block = session.transaction { return commitShortly(block, by: control, command, then: then) }

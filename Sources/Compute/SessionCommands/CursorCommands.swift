@@ -103,8 +103,8 @@ package struct CursorCommands {
     let isLate = isVolatile && session.isInBlock ? try await canComputeByFetch(analyzed) : false
     let isEarly = !isLate && (isVolatile || analyzed.dependencies.runsRoutines)
     let before = isEarly ? EarlyEffects.Snapshot(session) : nil
-    // Later statements do not change the rows of its tables: what the transaction has written is read at once, and shards answer
-    // each request with the rows of one moment.
+    // Later statements do not change the rows of its tables: what the transaction has written is read before they run, and shards
+    // answer each request with the rows of one moment.
     let lasting = StatementScope(counter: session.services.counter)
     (lasting.isComputedByFetch, lasting.startSavepoint) = (isLate, scope.startSavepoint)
     (isEarly ? scope : lasting).isOfCursor = session.isInBlock && declaration.isScroll != true
@@ -112,9 +112,13 @@ package struct CursorCommands {
       lasting.cancellation.stop(scope.cancellation.failure ?? SQLError(.queryCanceled, "canceling statement"))
     }
     defer { scope.cancellation.forget(handler) }
+    // The commit at the end of a message is no statement, so it would not make room.
+    let mayOccupy =
+      session.transaction?.isBlock == true && lasting.isOfCursor && !isLate && !scope.isNested && !declaration.isHeld
+      && !analyzed.locksRows
     do throws(SQLError) {
       let outcome = try await runner.run(
-        query, parameters, isEarly ? scope : lasting, .init(isLast: !session.isInBlock))
+        query, parameters, isEarly ? scope : lasting, .init(isLast: !session.isInBlock, isReadAtOnce: mayOccupy))
       let cursor = SessionCursor(
         declaration, columns: query.columns ?? [], text: query.text,
         source: outcome.rows ?? StaticSource(RowBatch(columnCount: 0)), scope: lasting, session: session)
@@ -136,6 +140,7 @@ package struct CursorCommands {
       }
       if !isLate { cursor.settings = CursorSettings(query.tree, analyzed.dependencies, session) }
       runner.cursors.byName[declaration.name] = cursor
+      if cursor.occupiesTransaction { runner.cursors.occupant = cursor }
     } catch {
       lasting.finish()
       throw error
@@ -147,6 +152,13 @@ package struct CursorCommands {
     guard case .query(let plan) = analyzed.plan, plan.rowLocks == nil, !analyzed.columns.isEmpty else { return false }
     guard analyzed.dependencies.runsStableRoutines else { return true }
     return try await !session.interpreting { try $0.stableRoutinesMayRead(analyzed.dependencies) }
+  }
+}
+
+extension AnalyzedStatement {
+  fileprivate var locksRows: Bool {
+    guard case .query(let query) = plan else { return true }
+    return query.locks != nil || query.rowLocks != nil || !subqueryLocks.isEmpty
   }
 }
 

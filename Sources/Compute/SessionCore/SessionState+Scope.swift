@@ -166,7 +166,7 @@ extension SessionState {
 
   /// The commands with the statement that has led to them, if they define objects.
   private func stated(_ commands: [Command]) -> [Command] {
-    guard let definitionStatement, services.metadata.image.featureLevel >= FeatureLevel.definitions else {
+    guard let definitionStatement, services.metadata.featureLevel >= FeatureLevel.definitions else {
       return commands
     }
     let statement = Command.schemaChange(

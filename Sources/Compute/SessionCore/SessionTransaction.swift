@@ -164,11 +164,16 @@ package final class SessionTransaction {
   }
 
   /// Makes a request part of the transaction.
-  package func address(_ request: ShardRequest, _ header: TransactionMachine.Header) {
+  package func address(_ request: ShardRequest, _ header: TransactionMachine.Header, featureLevel: UInt32) {
     (request.transactionID, request.isContinuation, request.isResumable) = (
       id, header.isContinuation, header.isResumable
     )
-    (request.savepoints, request.rollbackToSavepoint) = (header.savepoints, header.rollbackTo ?? 0)
+    if let innermost = header.savepoint {
+      request.savepoints =
+        featureLevel >= FeatureLevel.innermostSavepoints
+        ? [innermost] : savepoints.map(\.number).filter { $0 <= innermost }
+    }
+    request.rollbackToSavepoint = header.rollbackTo ?? 0
     (request.isRepeatableRead, request.isSerializable) = (isRepeatableRead, isSerializable)
   }
 

@@ -26,6 +26,8 @@ package final class StatementScope {
   package var running: AnalyzedStatement?
   /// Set for the query of a cursor, which needs the keys of the rows that it locks.
   package var isOfCursor = false
+  /// Set if its rows come from requests of the transaction, which can send no others until they have been read.
+  package var occupiesTransaction = false
   /// Set for the query of a cursor whose routines run during FETCH.
   package var isComputedByFetch = false
   /// The query of the cursor that this statement is reading.

@@ -48,7 +48,7 @@ package final class ShardRequest {
   package var lockTimeoutMilliseconds: Int
   /// Whether its waits end with 40P01 before another transaction loses a deadlock.
   package var givesWay = false
-  /// The open savepoints, outermost first.
+  /// Open savepoints, outermost first. The last is the innermost.
   package var savepoints: [UInt32] = []
   /// Savepoint to roll back to before the fragments run; 0 for none.
   package var rollbackToSavepoint: UInt32 = 0
@@ -85,5 +85,12 @@ package final class ShardRequest {
     self.isRepeatableRead = isRepeatableRead
     self.session = session
     self.lockTimeoutMilliseconds = lockTimeoutMilliseconds
+  }
+
+  /// Makes a read leave out the transaction's changes since an open savepoint.
+  package func hideChanges(since savepoint: UInt32) {
+    let place = savepoints.firstIndex { $0 >= savepoint } ?? savepoints.count
+    if !savepoints.contains(savepoint) { savepoints.insert(savepoint, at: place) }
+    beforeSavepoint = UInt32(place + 1)
   }
 }

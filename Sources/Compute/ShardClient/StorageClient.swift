@@ -514,14 +514,17 @@ package final class StorageClient: ShardAccess {
   private func sendKeepAlive() {
     for (shardID, contact) in contacts where !contact.transactions.isEmpty {
       for (node, entries) in Dictionary(grouping: contact.transactions, by: \.value.node) {
-        guard let channel = channel(to: node) else { continue }
+        guard let link = link(to: node) else { continue }
         let request = Kunlog_Storage_V1_KeepAliveRequest.with {
           $0.clusterID = Data(clusterID.rawValue)
           $0.shardID = shardID.rawValue
           $0.transactionIds = entries.map { Data($0.key.bytes) }
         }
+        link.keepAlives += 1
         // Failures are ignored: the next message follows soon.
-        _ = channel.unary(StorageMethods.keepAlive, request, timeoutMilliseconds: Self.keepAliveMilliseconds) { _ in }
+        _ = link.channel.unary(
+          StorageMethods.keepAlive, request, timeoutMilliseconds: Self.keepAliveMilliseconds,
+          then: { _ in link.keepAlives -= 1 })
       }
     }
   }

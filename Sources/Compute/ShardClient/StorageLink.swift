@@ -60,8 +60,11 @@ package final class StorageLink {
     channel.close()
   }
 
-  /// Whether a call waits for the node.
-  var isAwaited: Bool { channel.pendingCalls > idle.count }
+  /// The unanswered messages that keep transactions alive. No request waits for them.
+  var keepAlives = 0
+
+  /// Whether a request waits for the node.
+  var isAwaited: Bool { channel.pendingCalls > idle.count + keepAlives }
 
   func send(_ request: ShardRequest) -> Answers {
     if RequestSeries.suits(request, maximumFragments: maximumFragments, image: image) {

@@ -34,7 +34,7 @@ package final class TransactionCommands {
 
   /// Runs definitions as one: in the running transaction block, or in one of their own.
   package func atomically(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
-    guard !session.isInBlock, session.services.metadata.image.featureLevel >= FeatureLevel.definitions
+    guard !session.isInBlock, session.services.metadata.featureLevel >= FeatureLevel.definitions
     else { return try await body() }
     _ = try await run(TransactionStatement(kind: .begin))
     do {

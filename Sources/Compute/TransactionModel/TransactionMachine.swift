@@ -35,8 +35,8 @@ package struct TransactionMachine: Sendable {
     package var isContinuation: Bool
     /// The transaction has at most a snapshot on the shard, so a new leader can go on with it.
     package var isResumable: Bool
-    /// The open savepoints, outermost first.
-    package var savepoints: [UInt32]
+    /// The innermost open savepoint.
+    package var savepoint: UInt32?
     /// The savepoint to which the shard returns first.
     package var rollbackTo: UInt32?
   }
@@ -159,7 +159,7 @@ package struct TransactionMachine: Sendable {
   package func header(for shard: ShardID) -> Header {
     Header(
       isContinuation: shards.knows(shard), isResumable: !shards.isWritten(shard),
-      savepoints: savepoints.map(\.number))
+      savepoint: savepoints.last?.number)
   }
 
   /// Notes a request before it is sent, because it may take effect without an answer.
@@ -198,6 +198,8 @@ package struct TransactionMachine: Sendable {
     if let older = try? savepoint(named: name) { savepoints[older.depth].name = nil }
   }
 
+  package func isOpen(savepoint number: UInt32) -> Bool { savepoints.last { $0.number <= number }?.number == number }
+
   package func isOpen(_ savepoint: Savepoint) -> Bool {
     savepoints.indices.contains(savepoint.depth) && savepoints[savepoint.depth].number == savepoint.number
   }
@@ -222,7 +224,7 @@ package struct TransactionMachine: Sendable {
   package func header(forUndoOn shard: ShardID, to savepoint: Savepoint) -> Header {
     let continues = savepoint.shards.continuesUndo(on: shard, keepsSnapshot: modes.isolation.hasOneSnapshot)
     return Header(
-      isContinuation: continues, isResumable: false, savepoints: savepoints.prefix(savepoint.depth + 1).map(\.number),
+      isContinuation: continues, isResumable: false, savepoint: savepoint.number,
       rollbackTo: continues ? savepoint.number : nil)
   }
 

@@ -46,7 +46,7 @@ struct PastMeaning {
       let views = graph.relations(next.relations).compactMap { past.views[$0] }.map { ($0.id, $0.name, $0.schemaID) }
       let functions = graph.functions(calledBy: next).map { ($0.id, $0.name, $0.schemaID) }
       for (id, name, schemaID) in views + functions {
-        let schemas = names.filter { $0.name == name }.map(\.schema)
+        let schemas = names.filter { $0.name == name || $0 == .computed }.map(\.schema)
         guard schemas.isEmpty || schemas.contains(where: { mayName($0, schemaID) }) else { continue }
         if changed.contains(id) { return false }
         if seen.insert(id).inserted { pending.append(effects(of: id)) }

@@ -79,7 +79,8 @@ extension TransactionControl {
       shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: [],
       session: session.shardSession,
       lockTimeoutMilliseconds: settings.milliseconds("lock_timeout"))
-    transaction.address(request, transaction.machine.header(forUndoOn: shard, to: savepoint))
+    let header = transaction.machine.header(forUndoOn: shard, to: savepoint)
+    transaction.address(request, header, featureLevel: session.services.metadata.featureLevel)
     try await session.inScope { (scope) throws(SQLError) in
       let reader = ShardReader(
         request, shards: session.services.shards, scope: scope.cancellation)

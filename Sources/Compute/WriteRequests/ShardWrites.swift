@@ -205,7 +205,8 @@ package struct ShardWrites {
       }
     }
     if !commits || chunk.fragments.count > 1 { label(request, chunk, transaction) }
-    transaction.address(request, transaction.machine.header(for: chunk.shardID))
+    let header = transaction.machine.header(for: chunk.shardID)
+    transaction.address(request, header, featureLevel: session.services.metadata.featureLevel)
     if commits { (request.transactionID, request.sender) = (session.transactionName(), session.epoch) }
     if !chunk.fragments[0].ignoresSnapshot { try transaction.setSnapshot(of: request) }
     return request

@@ -328,8 +328,7 @@ extension RowwiseWrite {
         if outcome.affected == before { misses += 1 }
         continue
       }
-      guard session.dialect.upsertsRowTwice || found.old.map(upserted.contains) != true && !end.tracked.skips(found)
-      else {
+      guard session.dialect.upsertsRowTwice || !isUpsertedAlready(found) else {
         throw SQLError(.cardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
       }
       return try await apply(found.event.isEmpty ? [] : [found])

@@ -257,6 +257,12 @@ package final class RowwiseWrite {
     {
       return
     }
+    if given.first?.count == width, try await mayUpsertTogether(changes) {
+      let proposals = try await admit(changes)
+      guard try await !upsertTogether(proposals) else { return }
+      for proposed in proposals { try await upsert(proposed) }
+      return
+    }
     for (change, row) in zip(changes, given) {
       for proposed in try await admit([change]) { try await upsert(proposed, source: row.dropFirst(width)) }
       try await finishRowForMySQL()

@@ -144,7 +144,11 @@ extension MetadataClient {
     case elsewhere(String)
   }
 
-  /// Asks the leader, following redirects, until the timeout.
+  private static let attemptMilliseconds = 3_000
+  private static let longestPauseMilliseconds = 80
+
+  /// Asks the leader, following redirects, until the timeout. Time in which this process is paused or starved does not count: the
+  /// answer may be waiting for it.
   private func askLeader<Response>(
     _ deadline: Deadline,
     _ ask: @LoopActor (MetadataEndpoint, Int) async throws(RPCError) -> LeaderAnswer<Response>
@@ -152,12 +156,15 @@ extension MetadataClient {
     var reason = "no meta node was asked"
     // A node's lack of resources is more informative than an unknown leader.
     var shortage: String?
-    var attempt = 0
+    var (attempt, deadline) = (0, deadline)
     while deadline.remainingMilliseconds > 0 {
       let endpoint = channels.nextToAsk(attempt: attempt)
+      let patience = min(deadline.remainingMilliseconds, Self.attemptMilliseconds)
+      let latestEnd = Deadline(milliseconds: patience + Self.longestPauseMilliseconds)
+      defer { deadline.postpone(byDelayOf: latestEnd) }
       attempt += 1
       do throws(RPCError) {
-        switch try await ask(endpoint, min(deadline.remainingMilliseconds, 3_000)) {
+        switch try await ask(endpoint, patience) {
         case .answer(let response):
           channels.leader = endpoint
           return response
@@ -197,14 +204,14 @@ extension MetadataClient {
   }
 
   private func pause(_ attempt: Int, _ deadline: Deadline) async throws(MetadataError) {
-    let milliseconds = min(10 << min(attempt, 3), max(deadline.remainingMilliseconds, 1))
+    let milliseconds = min(Self.longestPauseMilliseconds >> max(3 - attempt, 0), max(deadline.remainingMilliseconds, 1))
     do { try await loopSleep(milliseconds: milliseconds) } catch { throw .stopped }
   }
 }
 
 /// A point in time on the loop's clock.
 struct Deadline: Sendable {
-  private let time: UInt64
+  private var time: UInt64
 
   init(milliseconds: Int) { time = Loop.now + UInt64(max(0, milliseconds)) * 1_000_000 }
 
@@ -212,4 +219,7 @@ struct Deadline: Sendable {
     let now = Loop.now
     return now < time ? Int((time - now) / 1_000_000) : 0
   }
+
+  /// Adds the time since the other one has passed.
+  mutating func postpone(byDelayOf other: Deadline) { time += max(Loop.now, other.time) - other.time }
 }

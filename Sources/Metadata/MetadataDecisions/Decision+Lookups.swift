@@ -73,8 +73,10 @@ extension Decision {
     [id] + (image.partitionsOfTable[id] ?? []).flatMap(family)
   }
 
-  func ownedSequences(of tableID: ObjectID) -> [SequenceDefinition] {
-    image.sequences.values.filter { $0.ownerTableID == tableID }.sorted { $0.id < $1.id }
+  /// It looks at all sequences, so ask once for all tables.
+  func ownedSequences(of tables: [ObjectID]) -> [SequenceDefinition] {
+    let owners = Set(tables)
+    return image.sequences.values.filter { $0.ownerTableID.map(owners.contains) == true }.sorted { $0.id < $1.id }
   }
 
   // Columns.

@@ -60,31 +60,21 @@ static inline void kunlog_sqlite3_require_cached_reads(int isRequired) {
   *kunlog_sqlite3_cached_reads_required() = isRequired;
 }
 
-// The sums of the products of 32-bit words with two runs of weights, modulo 2^32: weights[i] gives the high half of the result, and
-// weights[i + 1] the low one. The count is a multiple of 8.
-typedef unsigned kunlog_words __attribute__((vector_size(32), aligned(1), may_alias));
-__attribute__((always_inline)) static inline unsigned long long kunlog_weighted_sums_in(
-    const void *words, const unsigned *weights, long count) {
-  kunlog_words high = {0}, low = {0};
+// Continues the checksum of a write-ahead log, whose first sum is the low half. The count of 32-bit words is a multiple of 4.
+//
+// Each sum is the next word plus the two sums before it. The polynomial of that rule, 1 - z - z^2, divides 1 - 7z^4 + z^8, whose own
+// rule takes four words at a time. The quotient then gives the sums from its last eight results.
+// Wider vectors with products are no gain: some processors lower their clock for those, and so slow all other work by a tenth.
+static inline unsigned long long kunlog_wal_checksum(unsigned long long sums, const void *words, long count) {
+  typedef unsigned four __attribute__((vector_size(16), aligned(1), may_alias));
+  unsigned first = (unsigned)sums, second = (unsigned)(sums >> 32);
+  four before = {-(first + second), -second, 0, 0}, last = {0};
 #pragma clang loop unroll_count(16)
-  for (long place = 0; place < count; place += 8) {
-    kunlog_words next = *(const kunlog_words *)((const char *)words + 4 * place);
-    high += next * *(const kunlog_words *)(weights + place);
-    low += next * *(const kunlog_words *)(weights + place + 1);
+  for (long place = 0; place < count / 4; place++) {
+    four next = ((const four *)words)[place] - before + 7 * last;
+    before = last, last = next;
   }
-  unsigned sums[2] = {0, 0};
-  for (int lane = 0; lane < 8; lane++) sums[0] += low[lane], sums[1] += high[lane];
-  return (unsigned long long)sums[1] << 32 | sums[0];
-}
-#if defined(__x86_64__)
-__attribute__((target("avx2"))) static inline unsigned long long kunlog_weighted_sums_avx2(
-    const void *words, const unsigned *weights, long count) {
-  return kunlog_weighted_sums_in(words, weights, count);
-}
-#endif
-static inline unsigned long long kunlog_weighted_sums(const void *words, const unsigned *weights, long count) {
-#if defined(__x86_64__)
-  if (__builtin_cpu_supports("avx2")) return kunlog_weighted_sums_avx2(words, weights, count);
-#endif
-  return kunlog_weighted_sums_in(words, weights, count);
+  first = last[2] + last[1] + 2 * last[0] + 3 * before[3] - 2 * before[2] + before[1] - before[0];
+  second = last[3] + last[2] + 2 * last[1] + 3 * last[0] - 2 * before[3] + before[2] - before[1];
+  return (unsigned long long)second << 32 | first;
 }

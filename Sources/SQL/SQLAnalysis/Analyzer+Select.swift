@@ -13,6 +13,7 @@ extension Analyzer {
     scope.windows = core.windows
     let from = try analyzeFrom(core.from, scope, outer: outer)
     (clause, scope.takesAggregates) = (.select, true)
+    level.matchesTargets = !core.groupBy.isEmpty || core.distinct != .no
     notes.columnLocations = [:]
     var (targets, columns) = try selectTargets(core.targets, scope)
     let targetLocations = notes.columnLocations

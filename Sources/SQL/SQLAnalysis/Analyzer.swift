@@ -26,6 +26,8 @@ package final class Analyzer: AnalyzerPart {
   package struct QueryLevel: Equatable {
     var hasAggregates = false
     var hasWindows = false
+    /// Whether GROUP BY or DISTINCT looks for equal expressions in the select list.
+    var matchesTargets = false
     /// Set-returning calls found in the select list: relations to add to FROM.
     var setReturningRelations: [Int] = []
 
@@ -55,6 +57,7 @@ package final class Analyzer: AnalyzerPart {
   package var purpose = Purpose.stored
   /// Row security is for statements that run, not for definitions.
   package var appliesPolicies = false
+  package var hasInlinedLookup = false
   /// How the session reads literals; nil if its time zone is unknown.
   lazy var conversion = planner.session.conversion
   /// The casts that users have defined.

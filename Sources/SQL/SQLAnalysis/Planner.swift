@@ -27,6 +27,8 @@ package struct Planner: Sendable {
   var readsStoredText = false
   /// See `InlinedRows`.
   package var inlinesRows = true
+  /// See `InlinedLookup`.
+  package var inlinesLookups = false
   /// Set only for `StoredBody`.
   package var bodyAnalyzers: BodyAnalyzers?
   /// Relations in the schema `VirtualRelation.given`, whose rows the executor has.

@@ -45,9 +45,11 @@ package struct CallGraph {
       + hidden.filter { $0.volatility != .immutable && !$0.body.isEmpty && image.schemas[$0.schemaID] != nil }
   }
 
-  /// The relations with these names, in any schema.
+  /// The relations with these names, in any schema. A computed name yields all views; callers learn of other tables from
+  /// `runsUnknownSQL`.
   package func relations(_ names: Set<RoutineEffects.Name>) -> [ObjectID] {
-    names.flatMap { name in image.schemas.keys.compactMap { image.relation(named: name.name, in: $0)?.id } }.sorted()
+    let named = names.flatMap { name in image.schemas.keys.compactMap { image.relation(named: name.name, in: $0)?.id } }
+    return (names.contains(.computed) ? named + image.views.keys : named).sorted()
   }
 
   /// The function, and those that it may call, also through views. The search stops at VOLATILE ones.

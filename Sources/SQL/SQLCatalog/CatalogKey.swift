@@ -6,6 +6,8 @@ package enum CatalogKey: Sendable {
   case relation
   /// By the oid of the table to which they belong, or its index.
   case table
+  /// By the oid of the table that their foreign key refers to.
+  case referenced
   /// By the name of the relation that they describe, or of its table.
   case name
   /// By comparisons that a meta node answers from its index.
@@ -15,7 +17,8 @@ package enum CatalogKey: Sendable {
   static let all: [String: [String: CatalogKey]] = [
     "pg_class": ["oid": .relation, "relname": .name], "pg_attribute": ["attrelid": .relation],
     "pg_attrdef": ["adrelid": .relation], "pg_index": ["indrelid": .table, "indexrelid": .relation],
-    "pg_constraint": ["conrelid": .table], "pg_type": ["oid": .relation], "pg_sequence": ["seqrelid": .relation],
+    "pg_constraint": ["conrelid": .table, "confrelid": .referenced], "pg_type": ["oid": .relation, "typname": .name],
+    "pg_sequence": ["seqrelid": .relation],
     "pg_partitioned_table": ["partrelid": .relation], "pg_rewrite": ["ev_class": .relation],
     "pg_inherits": ["inhrelid": .relation], "tables": ["table_name": .name], "columns": ["table_name": .name],
     "key_column_usage": ["table_name": .name], "table_constraints": ["table_name": .name],

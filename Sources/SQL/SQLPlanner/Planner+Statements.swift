@@ -124,7 +124,7 @@ extension Planner {
     do {
       return statement.hasParts
         ? try PartsPlanner.plan(statement, by: self, text: text, parameterTypes: parameterTypes)
-        : try analyzePlan(statement, text: text, parameterTypes: parameterTypes)
+        : try analyzeInliningLookups(statement, text: text, parameterTypes: parameterTypes)
     } catch {
       // A function's body may be supported by itself, but not as a subquery of this statement.
       guard error.sqlState == .featureNotSupported, inlinesRows, image.functions.values.contains(where: \.returnsSet)
@@ -132,6 +132,18 @@ extension Planner {
       var planner = self
       planner.inlinesRows = false
       return try planner.analyzeOnce(statement, text: text, parameterTypes: parameterTypes)
+    }
+  }
+
+  private func analyzeInliningLookups(_ statement: Statement, text: String, parameterTypes: [SQLType]) throws(SQLError)
+    -> AnalyzedStatement
+  {
+    var planner = self
+    planner.inlinesLookups = true
+    do { return try planner.analyzePlan(statement, text: text, parameterTypes: parameterTypes) } catch {
+      guard error.cause == .inlinedLookup else { throw error }
+      planner.inlinesLookups = false
+      return try planner.analyzePlan(statement, text: text, parameterTypes: parameterTypes)
     }
   }
 
@@ -148,7 +160,11 @@ extension Planner {
       defer { (needsSteps, variableUses) = (analyzer.steps.areNeeded, analyzer.variableUses) }
       analyzer.purpose = purpose
       if bodyAnalyzers != nil { analyzer.resolvedNames = ResolvedNames() }
-      let analyzed = try analyze(statement, analyzer, byRow: byRow)
+      let analyzed: AnalyzedStatement
+      do { analyzed = try analyze(statement, analyzer, byRow: byRow) } catch {
+        let isRefusal = [.syntaxOrAccess, .notSupported].contains(error.errorClass)
+        throw isRefusal && analyzer.hasInlinedLookup ? error.caused(by: .inlinedLookup) : error
+      }
       bodyAnalyzers?.all.append(analyzer)
       if analyzed.command == .insert, !analyzed.plan.insertsOneRow,
         analyzed.dependencies.advancedSequences.contains(where: {

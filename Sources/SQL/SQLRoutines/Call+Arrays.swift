@@ -18,6 +18,13 @@ extension Call {
         guard let index = integer(index), let elements = try variables[slot].listElements() else { return nil }
         parts.append(
           elements.indices.contains(Int(index) - 1) ? .text(ArrayText.text([elements[Int(index) - 1]])) : .null)
+      case .jsonCount(let slot):
+        guard let count = variables[slot].jsonElements()?.count else { return nil }
+        parts.append(.integer(Int64(count)))
+      case .jsonElement(let slot, let index):
+        guard let index = integer(index), let elements = variables[slot].jsonElements() else { return nil }
+        let place = Int(index) + (index < 0 ? elements.count : 0)
+        parts.append(.text("[\(elements.indices.contains(place) ? elements[place] ?? "" : "")]"))
       }
     }
     let values = plan.values(of: access.variables, variables) + parts

@@ -6,22 +6,33 @@ extension Call {
   func run(_ body: [Program.Step], _ handlers: [(states: [String], body: [Program.Step])], state slot: Int)
     throws(SQLError) -> Jump?
   {
-    let savepoint = try ask(.setSavepoint).count
+    if try insertSkippingDuplicate(body, handlers) { return nil }
+    // The handlers must not catch the errors of earlier writes.
+    try sendHeldWrites()
+    var savepoint: Int?
     do {
-      guardedBlocks += 1
-      defer { guardedBlocks -= 1 }
+      guardedBlocks.append(nil)
+      defer { savepoint = guardedBlocks.removeLast() }
       let jump = try run(body)
-      try ask(.endSavepoint(savepoint, keeps: true))
+      if let set = guardedBlocks[guardedBlocks.count - 1] { try ask(.endSavepoint(set, keeps: true)) }
       return jump
     } catch {
       let (error, code) = (inContext(error), error.sqlState.rawValue)
       let names = [code, code.prefix(2) + "000"] + (code == "57014" || code == "P0004" ? [] : ["others"])
       guard let handler = handlers.first(where: { $0.states.contains(where: names.contains) }) else { throw error }
-      try ask(.endSavepoint(savepoint, keeps: false))
+      if let savepoint { try ask(.endSavepoint(savepoint, keeps: false)) }
       (variables[slot], variables[slot + 1], isInContext) = (Value(code), Value(error.message), false)
       let outer = exchange(&caught, with: error)
       defer { caught = outer }
       return try run(handler.body)
+    }
+  }
+
+  /// Call it before anything that has an effect or could see one.
+  func prepareForEffects() throws(SQLError) {
+    try sendHeldWrites()
+    for place in guardedBlocks.indices where guardedBlocks[place] == nil {
+      guardedBlocks[place] = try host.ask(.setSavepoint).count
     }
   }
 

@@ -36,7 +36,7 @@ extension Call {
     return statement
   }
 
-  private func statement(_ sql: Program.SQL) throws(SQLError) -> NestedStatement {
+  func statement(_ sql: Program.SQL) throws(SQLError) -> NestedStatement {
     var statement = try statement(sql.text, sql.tree, sql.names, variables)
     statement.variables?.literalSettings = literalSettings(of: sql)
     if routine.isProcedural { statement.plannedFor = routine.function.id }
@@ -233,7 +233,7 @@ extension Call {
     let loopBody = LoopBody(
       program: routine.program, steps: steps,
       targets: whole.map { ($0, isOpen[$0] && whole.count == 1 ? nil : variables[$0].type) },
-      isGuarded: interpreter.calls.contains { $0.guardedBlocks > 0 })
+      isGuarded: interpreter.calls.contains { !$0.guardedBlocks.isEmpty })
     let answer = try run(source, purpose: .loop(mayPrefetch: mayPrefetch), loopBody: loopBody)
     guard let cursor = answer.cursor else { return try iterate(answer) }
     while goesOn {

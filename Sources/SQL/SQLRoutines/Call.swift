@@ -32,10 +32,10 @@ final class Call {
   /// Whether the error on its way out names this call in its context already.
   var isInContext = false
   var mysql = MySQLState()
-  /// The blocks with EXCEPTION whose body is running.
-  var guardedBlocks = 0
-  /// The numbers of the writes whose runs may be held.
-  var repeatableWrites: Set<Int> = []
+  /// The savepoints of the blocks with EXCEPTION whose body is running; nil until a body has an effect to undo.
+  var guardedBlocks: [Int?] = []
+  /// Whether the runs of a write may be held, by its number. nil: the next run will tell.
+  var mayHold: [Int: Bool] = [:]
   var held: HeldWrites?
   /// Those that are known to fit the variables' present types.
   private var plans: [ExpressionPlan?]

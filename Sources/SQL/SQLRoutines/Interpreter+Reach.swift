@@ -16,6 +16,15 @@ extension Interpreter {
     return true
   }
 
+  /// Whether triggers that see only their row also send no message and change nothing in the session, so that their order is hidden.
+  package func leaveNoTrace(_ triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
+    for armed in triggers {
+      let effects = try routine(of: armed).effects
+      if effects.sendsMessages || effects.onSession.contains(.changes) { return false }
+    }
+    return true
+  }
+
   private func reachesTables(_ routine: Routine) -> Bool {
     !routine.effects.relations.isEmpty || routine.effects.runsUnknownSQL || callsRoutines(routine)
   }

@@ -175,7 +175,7 @@ package final class Interpreter {
   func evaluate(_ local: LocalExpression, of expression: RoutineExpression, _ values: [StoredValue]) throws(SQLError)
     -> StoredValue
   {
-    if expression.isVolatile || expression.dependencies.runsRoutines { try calls.last?.sendHeldWrites() }
+    if expression.isVolatile || expression.dependencies.runsRoutines { try calls.last?.prepareForEffects() }
     return try evaluate(PlanParameter.expression(local).bound(values))
   }
 

@@ -92,6 +92,8 @@ package struct NestedStatement: Sendable {
     case loopStep
     /// The command of a rule, joined with `RuleRows`.
     case joinedCommand
+    /// Runs of an INSERT with ON CONFLICT DO NOTHING, which stand for blocks that ignore `unique_violation`.
+    case skippingDuplicates
   }
 
   /// Which commits a query sees under READ COMMITTED.

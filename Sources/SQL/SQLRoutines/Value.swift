@@ -55,6 +55,14 @@ extension Value {
     return elements
   }
 
+  /// The texts of a JSON array's elements; nil if it is no array, or cannot be read.
+  mutating func jsonElements() -> [String?]? {
+    if elements == nil, let text = scalar.textValue, text.utf8.first == UInt8(ascii: "[") {
+      elements = try? JSONDocument(text).parts
+    }
+    return elements
+  }
+
   /// - Parameter place: from 0, of one of `listElements`; nil appends.
   mutating func setElement(_ text: String?, at place: Int?) {
     if let place {

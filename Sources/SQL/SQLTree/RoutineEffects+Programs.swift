@@ -18,6 +18,7 @@ extension RoutineEffects {
       if statements.isEmpty || template?.hasComputedSQL == true { addHiddenCalls() }
       for statement in statements { add(.statement(statement)) }
     }
+    if !parts.dynamic.isEmpty { generalizeComputedNames() }
     if !parts.dynamic.isEmpty || parts.runsText { runsUnknownSQL = true }
     if !parts.procedures.isEmpty { callsProcedure = true }
     if parts.raises { sendsMessages = true }
@@ -132,7 +133,7 @@ private struct DynamicText {
       case .function(let call) where call.name.last == "concat": pending += call.arguments.reversed()
       case .function(let call) where call.name.last == "format": add(format: call.arguments.first?.constantText ?? "%s")
       case .function(let call) where ["quote_ident", "quote_literal", "quote_nullable"].contains(call.name.last):
-        text += "x"
+        text += RoutineEffects.Name.computed.name
       default: if let constant = part.constantText { text += constant } else { add(format: "%s") }
       }
     }
@@ -144,7 +145,7 @@ private struct DynamicText {
       if !isInSpecifier, character != "%" {
         text.append(character)
       } else if isInSpecifier, "%sIL".contains(character) {
-        text += character == "%" ? "%" : "x"
+        text += character == "%" ? "%" : RoutineEffects.Name.computed.name
         (isInSpecifier, hasComputedSQL) = (false, hasComputedSQL || character == "s")
       } else {
         isInSpecifier = true

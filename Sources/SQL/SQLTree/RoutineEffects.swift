@@ -4,6 +4,9 @@ package struct RoutineEffects: Sendable {
   package struct Name: Hashable, Sendable {
     package var schema: String?
     package var name: String
+
+    /// Stands for a name that dynamic SQL computes.
+    package static let computed = Name(name: "_kunlog_computed")
   }
 
   /// The tables and views that it reads or writes.
@@ -50,6 +53,17 @@ package struct RoutineEffects: Sendable {
   package var readsSettings: Bool { readSettings?.isEmpty != true }
 
   mutating func addHiddenCalls() { (runsUnknownSQL, hidesCalls, readSettings) = (true, true, nil) }
+
+  /// Treats each name that has a part of `Name.computed` as unknown.
+  mutating func generalizeComputedNames() {
+    func isComputed(_ text: String?) -> Bool { text?.contains(Name.computed.name) == true }
+    func general(_ name: Name) -> Name {
+      isComputed(name.name) ? .computed : Name(schema: isComputed(name.schema) ? nil : name.schema, name: name.name)
+    }
+    (relations, functions) = (Set(relations.map(general)), Set(functions.map(general)))
+    if functions.contains(.computed) { addHiddenCalls() }
+    if readSettings?.contains(where: isComputed) == true { readSettings = nil }
+  }
 
   mutating func add(function name: QualifiedName) {
     guard let last = name.last else { return }

@@ -2,6 +2,7 @@
 struct NeededFunctions {
   /// SQLite has no function with such a name, and never calls one for an operator.
   private static let prefixes = ["pg_", "mysql_"]
+  private static let initials = prefixes.compactMap(\.utf8.first)
   private static let scalars = Dictionary(grouping: PostgresFunctions.allScalars) { group(of: $0.name) }
   private static let aggregates = Dictionary(grouping: PostgresFunctions.allAggregates) { group(of: $0.name) }
 
@@ -16,9 +17,19 @@ struct NeededFunctions {
 
   /// A name within a string or a comment counts too, which does no harm.
   mutating func register(namedIn sql: String, on database: SQLiteDatabase) throws(SQLiteError) {
-    for word in sql.utf8.split(whereSeparator: { !Self.isInName($0) }) where word.contains(UInt8(ascii: "_")) {
-      try register(String(Substring(word)).lowercased(), on: database)
+    var sql = sql
+    for name in sql.withUTF8(Self.possibleNames) { try register(name, on: database) }
+  }
+
+  private static func possibleNames(in sql: UnsafeBufferPointer<UInt8>) -> [String] {
+    var (names, start) = ([String](), 0)
+    for end in 0...sql.count where end == sql.count || !isInName(sql[end]) {
+      if end > start, initials.contains(sql[start] | 0x20) {
+        names.append(String(decoding: sql[start..<end], as: UTF8.self).lowercased())
+      }
+      start = end + 1
     }
+    return names
   }
 
   private mutating func register(_ group: String, on database: SQLiteDatabase) throws(SQLiteError) {

@@ -16,11 +16,16 @@ extension CatalogView {
       switch key.key {
       case .relation, .table:
         if let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }) { ids.insert(ObjectID(rawValue: oid)) }
+      case .referenced:
+        // All other constraints have 0 there.
+        guard value.integerValue != 0 else { return self }
+        guard let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }) else { continue }
+        ids.formUnion(image.referencingTables[ObjectID(rawValue: oid)] ?? [])
       case .history: break
       case .name: if let name = value.textValue { ids.formUnion(relations(named: name)) }
       }
     }
-    if key.key != .relation { for id in ids { ids.formUnion(image.indexesOfTable[id] ?? []) } }
+    if key.key == .table || key.key == .name { for id in ids { ids.formUnion(image.indexesOfTable[id] ?? []) } }
     var copy = self
     copy.only = ids
     return copy

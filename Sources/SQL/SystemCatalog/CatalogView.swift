@@ -112,8 +112,7 @@ package struct CatalogView: Sendable {
   }
 
   var foreignKeys: [(table: TableDefinition, key: ForeignKeyDefinition)] {
-    let owners = Set(image.tableOfForeignKey.values)
-    return (only.map(owners.intersection) ?? owners).sorted().compactMap { image.tables[$0] }.filter {
+    (only ?? Set(image.tableOfForeignKey.values)).sorted().compactMap { image.tables[$0] }.filter {
       isSeen($0.schemaID)
     }.flatMap { table in
       table.foreignKeys.map { (table, $0) }

@@ -2,7 +2,7 @@ import Coordination
 import Metadata
 import TransactionModel
 
-/// A transaction at a shard's leader. Its savepoints and reads follow those of the engine.
+/// A transaction at a shard's leader. Its reads follow those of the engine.
 final class OpenTransaction {
   let name: TransactionName
   let isRepeatableRead: Bool
@@ -27,7 +27,8 @@ final class OpenTransaction {
   /// What it has seen there. nil: its statements cannot run again, so the tablets must not change at all.
   private(set) var checkedCells: [Int: Cell]? = [:]
   private var writtenEpochs: [Int: UInt64] = [:]
-  private var savepoints: [(number: UInt32, writeCount: Int, lockMark: Int)] = []
+  private var writeMarks = SavepointMarks()
+  private var lockMarks = SavepointMarks()
 
   init(_ name: TransactionName, _ isolation: Isolation, at time: UInt64) {
     (self.name, lastHeard) = (name, time)
@@ -41,18 +42,16 @@ final class OpenTransaction {
     (sequence, isImpatient) = (statement.sequence, statement.preparation != nil)
     let header = statement.header
     var granted = locks.cancelWait(name)
-    // If the shard has heard of no such savepoint, nothing was written after it.
-    if let number = header.rollbackTo, let savepoint = savepoints.first(where: { $0.number >= number }) {
-      let undone = writes[savepoint.writeCount...].map { Cells.tablet($0.cell) }
+    if let number = header.rollbackTo, let kept = writeMarks.returnTo(number), let mark = lockMarks.returnTo(number) {
+      let undone = writes[kept...].map { Cells.tablet($0.cell) }
       noteUnrepeatable(writtenEpochs.filter { undone.contains($0.key) })
       writes.removeLast(undone.count)
-      granted += locks.restoreRows(to: savepoint.lockMark, name)
+      granted += locks.restoreRows(to: mark, name)
     }
     guard statement.write != nil || header.rollbackTo != nil else { return granted }
     if isSerializable { writtenEpochs.merge(statement.epochs, uniquingKeysWith: min) }
-    let kept = zip(savepoints, header.savepoints).prefix { $0.number == $1 }.count
-    savepoints.removeSubrange(kept...)
-    for number in header.savepoints[kept...] { savepoints.append((number, writes.count, locks.mark(name))) }
+    writeMarks.set(innermost: header.savepoint, at: writes.count)
+    lockMarks.set(innermost: header.savepoint, at: header.savepoint == nil ? 0 : locks.mark(name))
     return granted
   }
 

@@ -53,7 +53,7 @@ package protocol StorageEngine: AnyObject {
   /// Which commits are kept for reads of past moments.
   var retention: Retention { get set }
   /// Ends the transaction's running or waiting request with 57014. Earlier changes stay. The next request must call
-  /// `setSavepoints` first.
+  /// `beginRequest` first.
   func interrupt(_ id: TransactionName)
   /// Ends the transaction's wait for a lock with an error.
   func cancelWait(of id: TransactionName, _ error: SQLError)
@@ -61,9 +61,10 @@ package protocol StorageEngine: AnyObject {
   func setLockTimeout(_ milliseconds: Int, givesWay: Bool, of id: TransactionName)
   /// Ends the waits of all transactions that give way (`TransactionOptions.givesWay`), with 40P01.
   func endWaitsThatGiveWay()
-  /// Sets the open savepoints, outermost first. Their numbers ascend, and a transaction uses each number once. nil
-  /// keeps those of the last write.
-  func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionName) throws(SQLError)
+  /// Ends the effect of `interrupt`.
+  func beginRequest(in id: TransactionName) throws(SQLError)
+  /// Sets the innermost open savepoint, nil for none, and releases later ones: see `SavepointMarks`.
+  func setSavepoint(_ innermost: UInt32?, in id: TransactionName) throws(SQLError)
   /// Hides from the next reads what the transaction has changed since an open savepoint. nil shows all again.
   func hideChanges(since savepoint: UInt32?, in id: TransactionName)
   /// Gives a tablet another definition within a transaction, which locks the whole tablet. Fragments name it by its

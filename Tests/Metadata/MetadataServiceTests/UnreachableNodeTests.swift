@@ -1,4 +1,5 @@
 import EventLoop
+import Glibc
 import MetadataClient
 import MetadataRPC
 import ProtocolMetadata
@@ -33,6 +34,27 @@ final class UnreachableNodeTests {
     client?.start()
     while askedPorts.count < 2 { try await loopSleep(milliseconds: 10) }
     client?.stop()
+    for server in servers { await server.shutdown() }
+  }
+
+  @Test("A client does not blame the meta nodes for the time in which its own process stood still")
+  func stalled() async {
+    // In this process, the other tests would stand still too.
+    await #expect(processExitsWith: .success) { try await UnreachableNodeTests().askWhileStalled() }
+  }
+
+  private func askWhileStalled() async throws {
+    var requests = 0
+    for server in servers {
+      server.handle(MetadataMethods.readIndex) { _, _ in
+        requests += 1
+        guard requests == 1 else { return .init() }
+        usleep(7_000_000)
+        throw RPCError(.unavailable, "too late")
+      }
+    }
+    try start()
+    #expect(try await client?.catchUp(timeoutMilliseconds: 6_000) == 0)
     for server in servers { await server.shutdown() }
   }
 

@@ -144,7 +144,7 @@ struct ForkCommitTests {
     try await fixture.createAccounts(1, uniqueName: false)
     let id = try fixture.begin()
     try await fixture.write("INSERT INTO t1 VALUES (1, printf('%.500c', 'x'), 0)", 1, in: id)
-    try fixture.engine.setSavepoints([1], in: id)
+    try fixture.engine.setSavepoint(1, in: id)
     try await fixture.write("UPDATE t1 SET amount = 1", 1, in: id)
     try fixture.engine.rollback(id, toSavepoint: 1)
     try await fixture.write("UPDATE t1 SET amount = 2", 1, in: id)

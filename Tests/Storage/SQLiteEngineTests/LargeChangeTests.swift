@@ -79,7 +79,7 @@ struct LargeChangeTests {
     try await insert(11...3000, in: large)
     var log = [try await leader.commit(early)]
     for start in stride(from: Int64(3001), to: 4000, by: 100) { try await insert(start...start + 99, in: large) }
-    try leader.engine.setSavepoints([1], in: large)
+    try leader.engine.setSavepoint(1, in: large)
     try await leader.write("UPDATE t1 SET name = name || 'y', amount = 0", 1, in: large, locksRows: true)
     let other = try leader.begin(TransactionOptions(lockTimeoutMilliseconds: 20))
     let failure = await #expect(throws: EngineFailure.self) {

@@ -43,7 +43,7 @@ struct OwnChangesTests {
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (3, 'three')", 1, in: id, locksRows: locksRows)
     try await fixture.write("UPDATE t2 SET name = 'zwei' WHERE id = 2", 2, in: id, locksRows: locksRows)
     #expect(try await names(fixture, in: id) == ["one", "three", "zwei"])
-    try fixture.engine.setSavepoints([1], in: id)
+    try fixture.engine.setSavepoint(1, in: id)
     try await fixture.write("DELETE FROM t1 WHERE id = 1", 1, in: id, locksRows: locksRows)
     #expect(try await names(fixture, in: id) == ["three", "zwei"])
     try fixture.engine.rollback(id, toSavepoint: 1)

@@ -13,16 +13,16 @@ struct SavepointTests {
     try await fixture.createAccounts(1)
     let writer = try fixture.begin()
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (1, 'one')", 1, in: writer)
-    try fixture.engine.setSavepoints([1], in: writer)
+    try fixture.engine.setSavepoint(1, in: writer)
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (2, 'two')", 1, in: writer)
-    try fixture.engine.setSavepoints([1, 2], in: writer)
+    try fixture.engine.setSavepoint(2, in: writer)
     try await fixture.write("UPDATE t1 SET name = name || '!'", 1, in: writer)
     try fixture.engine.rollback(writer, toSavepoint: 2)
     #expect(
       try await fixture.read("SELECT name FROM t1 ORDER BY id", [1], in: writer) == [[.text("one")], [.text("two")]])
     try fixture.engine.rollback(writer, toSavepoint: 1)
     // The rollback to the first savepoint has removed the second. A third one takes its place.
-    try fixture.engine.setSavepoints([1, 3], in: writer)
+    try fixture.engine.setSavepoint(3, in: writer)
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (3, 'three')", 1, in: writer)
     let changes = try await fixture.commit(writer)
     #expect(try await fixture.readAlone("SELECT id FROM t1 ORDER BY id", [1]) == [[.integer(1)], [.integer(3)]])
@@ -43,7 +43,7 @@ struct SavepointTests {
     try await fixture.createAccounts(2)
     let writer = try fixture.begin()
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (1, 'one')", 1, in: writer)
-    try fixture.engine.setSavepoints([1], in: writer)
+    try fixture.engine.setSavepoint(1, in: writer)
     try await fixture.write("INSERT INTO t2 (id, name) VALUES (2, 'two')", 2, in: writer)
     try fixture.engine.rollback(writer, toSavepoint: 1)
     let changes = try await fixture.commit(writer)
@@ -62,7 +62,7 @@ struct SavepointTests {
     try await fixture.createAccounts(1, uniqueName: false)
     let writer = try fixture.begin()
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (1, 'one')", 1, in: writer, locksRows: locksRows)
-    try fixture.engine.setSavepoints([1], in: writer)
+    try fixture.engine.setSavepoint(1, in: writer)
     let endless = "WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c) SELECT count(*) FROM c"
     let running = Task {
       try await fixture.write("UPDATE t1 SET name = 'two', amount = (\(endless))", 1, in: writer, locksRows: locksRows)
@@ -71,7 +71,7 @@ struct SavepointTests {
     fixture.engine.interrupt(writer)
     let failure = await #expect(throws: EngineFailure.self) { try await running.value }
     #expect(failure?.error.sqlState == .queryCanceled)
-    try fixture.engine.setSavepoints([1], in: writer)
+    try fixture.engine.beginRequest(in: writer)
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (2, 'two')", 1, in: writer, locksRows: locksRows)
     #expect(
       try await fixture.read("SELECT name FROM t1 ORDER BY id", [1], in: writer) == [[.text("one")], [.text("two")]])
@@ -96,7 +96,7 @@ struct SavepointTests {
     fixture.engine.interrupt(writer)
     let failure = await #expect(throws: EngineFailure.self) { try await waiting.value }
     #expect(failure?.error.sqlState == .queryCanceled)
-    try fixture.engine.setSavepoints([], in: writer)
+    try fixture.engine.beginRequest(in: writer)
     try await fixture.write("UPDATE t1 SET name = 'zwei' WHERE id = 2", 1, in: writer, locksRows: true)
     try await fixture.commit(writer)
     try await fixture.commit(holder)

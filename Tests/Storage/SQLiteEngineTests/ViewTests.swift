@@ -80,7 +80,7 @@ struct ViewTests {
           session.own = savepoint.own
         } else {
           number += 1
-          try fixture.engine.setSavepoints([number], in: session.id)
+          try fixture.engine.setSavepoint(number, in: session.id)
           session.savepoint = (number, session.own)
         }
       case 5, 6:

@@ -3,8 +3,8 @@ import re
 
 CODES = re.compile(r"sqlState\.rawValue(?:\.hasPrefix| [=!]= )|contains\([\w.]*sqlState\.rawValue")
 ROLLBACK = re.compile(r"\.rollBack\(\w+, to:")
-# Savepoints of clients and routines, and a locking query, which keeps its locks unless it has done more than read.
-MAY_ROLL_BACK = {"RoutineRequests.swift", "LockingQueries.swift"}
+# A routine's savepoints.
+MAY_ROLL_BACK = {"RoutineRequests.swift"}
 
 
 def problems(files: dict[str, str]) -> list[str]:

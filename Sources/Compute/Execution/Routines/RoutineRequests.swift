@@ -198,7 +198,10 @@ struct RoutineRequests {
     var command: PreparedCommand
     do { command = try await prepared(statement.tree, text: statement.text) } catch {
       answer.cannotJoin = statement.purpose == .joinedCommand && RuleRows.misplacedRowStates.contains(error.sqlState)
-      guard answer.cannotJoin else { throw failure(error, scope) }
+      // ON CONFLICT is refused for a table with rules or a deferrable key.
+      let isRefusal = !error.isCausedByOthers || error.sqlState == .objectNotInPrerequisiteState
+      guard answer.cannotJoin || statement.purpose == .skippingDuplicates && isRefusal
+      else { throw failure(error, scope) }
       return answer
     }
     do {
@@ -225,7 +228,9 @@ struct RoutineRequests {
         }
       }
       let writes = PipelinedWrites(command, session.runner).flatMap { $0.suitsRoutines ? $0 : nil }
-      if let runs {
+      if let runs, statement.purpose == .skippingDuplicates {
+        answer.runsTogether = try await PipelinedWrites(command, session.runner)?.skipDuplicates(runs, scope) == true
+      } else if let runs {
         answer.runsTogether = try await writes?.run(runs, scope) != nil
       } else if command.kind == .select, outer.ruleResults != nil, !outer.isKeyAction,
         outer.runningRules.count == outer.depth + 1

@@ -192,7 +192,7 @@ final class SessionFunctions: LocalSessionFunctions {
     _ question: @escaping @LoopActor @Sendable (ComputeSession) async throws(SQLError) -> Answer
   ) throws(SQLError) -> Answer {
     let answer = BlockingAnswer<Answer>()
-    Task { @LoopActor [self] in
+    LoopActor.start { [self] in
       guard let session, !session.state.isClosed else {
         answer.give(.failure(SQLError(.adminShutdown, "the session is closed")))
         return

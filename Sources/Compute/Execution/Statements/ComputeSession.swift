@@ -165,7 +165,7 @@ package final class ComputeSession: SessionBackend {
 
   package func runsTogether(_ statement: any ParsedStatement) -> Bool {
     // The audit has a line for each run.
-    PipelinedWrites(statement, runner) != nil && state.currentAudit == nil
+    PipelinedWrites(statement, runner) != nil && state.currentAudit == nil && cursors.occupant == nil
   }
 
   package func audit(refusal: SQLError, in text: String?) { state.currentAudit?.refused(refusal.message, in: text) }
@@ -224,6 +224,7 @@ package final class ComputeSession: SessionBackend {
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
     endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
+    if cursors.occupant != nil { try await cursors.makeRoom(for: tree, scope) }
     if state.temporary.isOverdue { try await temporaryObjects.catchUp(before: tree) }
     if tree.beginsWithSnapshot {
       try await transactions.takeUtilitySnapshot(scope, isLast: endsTransaction && !tree.runsProcedure)

@@ -71,7 +71,7 @@ package final class PeersBeforeEpochs {
 
   /// Learns the locks of other nodes' sessions. Call it before clients are served.
   package func join(host: String, port: Int, loop: Int) async {
-    guard services.metadata.image.featureLevel < FeatureLevel.epochs else { return }
+    guard services.metadata.featureLevel < FeatureLevel.epochs else { return }
     let request = Kunlog_Operations_V1_JoinRequest.with {
       ($0.nodeID, $0.incarnation) = (services.nodeID.rawValue, services.incarnation)
       ($0.host, $0.port, $0.loop) = (host, UInt32(port), UInt32(loop))

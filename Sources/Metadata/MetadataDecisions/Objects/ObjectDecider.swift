@@ -103,7 +103,7 @@ struct ObjectDecider {
       guard schema != table.schemaID else { return }
       try decision.checkNewRelation(table.name, in: schema)
       for index in decision.image.indexes(of: table.id) { try decision.checkNewRelation(index.name, in: schema) }
-      let sequences = decision.ownedSequences(of: table.id)
+      let sequences = decision.ownedSequences(of: [table.id])
       for sequence in sequences { try decision.checkNewRelation(sequence.name, in: schema) }
       try decision.alter(table.id, changesTablets: false) { $0.schemaID = schema }
       for var index in decision.image.indexes(of: table.id) {
@@ -120,7 +120,7 @@ struct ObjectDecider {
       try decision.checkRole(owner)
       guard owner != table.ownerID else { return }
       try decision.alter(table.id, changesTablets: false) { $0.ownerID = owner }
-      for var sequence in decision.ownedSequences(of: table.id) {
+      for var sequence in decision.ownedSequences(of: [table.id]) {
         sequence.ownerID = owner
         decision.emit(.sequenceAltered(sequence))
       }

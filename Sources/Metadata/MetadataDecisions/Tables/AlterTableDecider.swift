@@ -228,7 +228,7 @@ struct AlterTableDecider {
       if expression == nil { $0.columns[position - 1].isGenerated = false }
     }
     // A partition's column gets its values from the sequence of an ancestor.
-    let sequences = decision.image.ancestry(of: table).flatMap { decision.ownedSequences(of: $0.id) }
+    let sequences = decision.ownedSequences(of: decision.image.ancestry(of: table).map(\.id))
     for sequence in sequences where sequence.ownerColumn == position {
       try SequenceDecider(decision).linkSerialColumn(to: sequence)
     }

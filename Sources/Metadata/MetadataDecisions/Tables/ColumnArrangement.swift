@@ -11,6 +11,10 @@ struct ColumnArrangement {
   func apply(to root: ObjectID) throws(Rejection) {
     let family = decision.family(of: root)
     for id in family { try arrange(id) }
+    for var sequence in decision.ownedSequences(of: family) where moved(sequence.ownerColumn) != sequence.ownerColumn {
+      sequence.ownerColumn = moved(sequence.ownerColumn)
+      decision.emit(sequence.ownerColumn == 0 ? .sequenceDropped(sequence.id) : .sequenceAltered(sequence))
+    }
     for id in family {
       for other in decision.image.referencingTables[id] ?? [] where other != id {
         try decision.alter(other, changesTablets: false) { moveReferences(of: &$0, to: id) }
@@ -36,10 +40,6 @@ struct ColumnArrangement {
       for place in index.parts.indices { index.parts[place].column = moved(index.parts[place].column) }
       index.options.includedColumns = index.options.includedColumns.map(moved)
       decision.emit(.indexAltered(index))
-    }
-    for var sequence in decision.ownedSequences(of: id) where moved(sequence.ownerColumn) != sequence.ownerColumn {
-      sequence.ownerColumn = moved(sequence.ownerColumn)
-      decision.emit(sequence.ownerColumn == 0 ? .sequenceDropped(sequence.id) : .sequenceAltered(sequence))
     }
   }
 

@@ -74,11 +74,11 @@ struct TableDecider {
             decision.emit(.tabletCleared(tablet.id, generation: tablet.generation + 1))
           }
         }
-        guard restartsSequences else { continue }
-        for sequence in decision.ownedSequences(of: member) {
-          try SequenceDecider(decision).restart(sequence, at: sequence.start)
-        }
       }
+    }
+    guard restartsSequences else { return }
+    for sequence in decision.ownedSequences(of: Array(seen)) {
+      try SequenceDecider(decision).restart(sequence, at: sequence.start)
     }
   }
 

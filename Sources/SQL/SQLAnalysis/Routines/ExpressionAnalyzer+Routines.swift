@@ -314,6 +314,9 @@ extension ExpressionAnalyzer {
     if let value = inlined(call), !analyzer.computed.keepsCall(call, withBody: value) {
       return domains.declaring(value, as: call.result)
     }
+    if let value = InlinedLookup(analyzer: analyzer, call: call).value() {
+      return domains.declaring(value, as: call.result)
+    }
     analyzer.dependencies.runs(call.function, in: planner.callGraph)
     return domains.declaring(call.expression(asSet: false), as: call.result)
   }
@@ -323,7 +326,8 @@ extension ExpressionAnalyzer {
     let (function, arguments) = (call.function, call.arguments)
 
     analyzer.dependencies.grants[function.id] = planner.image.grants[function.id] ?? []
-    guard let body = function.bodyAsSQL, !function.isSecurityDefiner, function.settings.isEmpty,
+    guard !function.isProcedural || function.volatility == .immutable, let body = function.bodyAsSQL,
+      !function.isSecurityDefiner, function.settings.isEmpty,
       call.result.category != .pseudo, call.result.composite == nil,
       analyzer.context.depth < 4, !arguments.contains(where: { $0.isVolatile || $0.hasSubquery || $0.callsRoutine }),
       planner.image.grants[function.id]?.contains(where: { $0.grantee == nil }) == true,
@@ -332,7 +336,6 @@ extension ExpressionAnalyzer {
     let (before, outerGeneration) = (analyzer.dependencies.access, analyzer.context.formerGeneration)
     analyzer.context.formerGeneration = outerGeneration ?? planner.image.formerGeneration(of: function)
     defer { analyzer.context.formerGeneration = outerGeneration }
-    let collations = InlinedCollations(analyzer: analyzer, call: call)
     guard
       let value = try? inBody(
         of: call,
@@ -345,11 +348,17 @@ extension ExpressionAnalyzer {
       analyzer.dependencies.access = before
       return nil
     }
-    guard function.isStrict, !arguments.isEmpty else { return try? collations.result(value) }
-    return try? collations.result(
-      .caseWhen(
-        [.init(condition: typing.conjunction(arguments.map { .isNull($0, isNegated: true) }), result: value)],
-        otherwise: nil, value.type))
+    return try? result(value, of: call)
+  }
+
+  /// An inlined body as the call's value.
+  func result(_ body: TypedExpression, of call: RoutineCall) throws(SQLError) -> TypedExpression {
+    var value = body
+    if call.function.isStrict, !call.arguments.isEmpty {
+      let areGiven = typing.conjunction(call.arguments.map { .isNull($0, isNegated: true) })
+      value = .caseWhen([.init(condition: areGiven, result: value)], otherwise: nil, value.type)
+    }
+    return try InlinedCollations(analyzer: analyzer, call: call).result(value)
   }
 
   /// Analyses a part of the function's body, in which the arguments stand for its parameters.
@@ -389,10 +398,10 @@ extension RoutineCall {
 }
 
 extension FunctionDefinition {
-  /// The body as statements of SQL, also for an immutable `BEGIN RETURN …; END`; nil for other bodies in PL/pgSQL.
+  /// The body as statements of SQL, also for `BEGIN RETURN …; END`; nil for other bodies in PL/pgSQL.
   var bodyAsSQL: String? {
     guard isProcedural else { return body.lowercased().hasPrefix("return") ? "SELECT " + body.dropFirst(6) : body }
-    guard volatility == .immutable, !isMySQL, outputs.isEmpty else { return nil }
+    guard !isMySQL, outputs.isEmpty else { return nil }
     var rest = body[...]
     for word in ["begin", "return"] {
       rest = rest.drop(while: \.isWhitespace)

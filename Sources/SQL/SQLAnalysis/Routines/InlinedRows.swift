@@ -12,16 +12,17 @@ struct InlinedRows: AnalyzerPart {
   private static let maximumDepth = 6
 
   private var function: FunctionDefinition { call.function }
+  private var body: InlinedBody { InlinedBody(analyzer: analyzer, call: call) }
   private var collations: InlinedCollations { InlinedCollations(analyzer: analyzer, call: call) }
 
   /// Adds the body to the range table; nil if the function must be called.
   ///
   /// - Parameter neighbours: the earlier entries of the same FROM.
   func add(as alias: String?, beside neighbours: Set<Int>) -> Int? {
-    guard qualifies, mayExecute(), let select = body else { return nil }
+    guard qualifies, body.mayExecute(), let select = body.select else { return nil }
     let before = (analyzer.dependencies.access, analyzer.subqueryLocks)
     guard let written = try? analyze(select), analyzer.subqueryLocks.count == before.1.count,
-      !written.isVolatile(analyzer.rangeTable), !aggregatesOuterColumns(written),
+      !written.isVolatile(analyzer.rangeTable), !body.aggregatesOuterColumns(written),
       let query = try? fitted(written, name: alias ?? function.name)
     else {
       (analyzer.dependencies.access, analyzer.subqueryLocks) = before
@@ -35,12 +36,10 @@ struct InlinedRows: AnalyzerPart {
         functionResult: call.result))
   }
 
-  /// PostgreSQL's conditions. A definition keeps the call, because it must not depend on the body.
+  /// PostgreSQL's conditions.
   private var qualifies: Bool {
-    guard planner.inlinesRows, analyzer.purpose == .transient, analyzer.appliesPolicies, !planner.onlyChecks,
-      mysql == nil,
-      analyzer.context.depth < Self.maximumDepth, function.returnsSet, !function.isProcedural, !function.isMySQL,
-      function.volatility != .volatile, !function.isStrict, !function.isSecurityDefiner, function.settings.isEmpty,
+    guard planner.inlinesRows, body.isInlinable, analyzer.context.depth < Self.maximumDepth, function.returnsSet,
+      !function.isProcedural, !function.isStrict,
       call.result.composite == nil ? call.result.category != .pseudo : !call.result.hasDomain
     else { return false }
     // A call that depends on rows would be repeated for each row of the body.
@@ -56,52 +55,8 @@ struct InlinedRows: AnalyzerPart {
     }
   }
 
-  /// Unless everybody may, the plan holds only for this role.
-  private func mayExecute() -> Bool {
-    let (image, grants) = (planner.image, planner.image.grants[function.id] ?? [])
-    analyzer.dependencies.grants[function.id] = grants
-    if grants.contains(where: { $0.grantee == nil }) { return true }
-    guard let role = image.role(named: planner.session.user)?.id else { return false }
-    (analyzer.dependencies.user, analyzer.dependencies.roles[role]) = (planner.session.user, RoleStanding(role, image))
-    return image.privileges(of: role, on: function.id).contains(.execute)
-  }
-
-  /// nil unless it is one SELECT.
-  private var body: SelectStatement? {
-    var text = function.bodyAsSQL ?? ""
-    if function.traits["body"] != nil, text.lowercased().hasPrefix("begin"),
-      let head = text.lowercased().firstRange(of: "atomic")
-    {
-      text = String(text.dropFirst(text.lowercased()[..<head.upperBound].count).dropLast("end".count))
-    }
-    guard let parsed = try? planner.parse(text), parsed.count == 1, case .select(let select) = parsed[0].statement
-    else { return nil }
-    return select
-  }
-
-  /// The body has the privileges and policies of the session's role, also within a view.
   private func analyze(_ select: SelectStatement) throws(SQLError) -> Query {
-    let outer = analyzer.context
-    defer { analyzer.context = outer }
-    (analyzer.context.viewOwner, analyzer.context.outerViewOwner) = (nil, nil)
-    analyzer.context.formerGeneration = planner.image.formerGeneration(of: function)
-    return try expressions.inBody(of: call) { () throws(SQLError) in
-      try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
-    }
-  }
-
-  /// SQLite takes `sum($1)` for an aggregate of the query that supplies the argument. The writer has no column that could prevent it.
-  private func aggregatesOuterColumns(_ body: Query) -> Bool {
-    let (outer, rangeTable) = (Set(call.arguments.flatMap(\.relations)), analyzer.rangeTable)
-    let walker = QueryWalker(rangeTable: rangeTable)
-    var isFound = false
-    walker.onExpression = { value in
-      for aggregate in value.aggregates {
-        if !QueryWalker.outerRelations(of: .aggregate(aggregate), rangeTable).isDisjoint(with: outer) { isFound = true }
-      }
-    }
-    if !outer.isEmpty { walker.walk(body) }
-    return isFound
+    try body.analyzing { () throws(SQLError) in try analyzer.analyzeQuery(select, parent: Scope(parent: nil)) }
   }
 
   /// The query with the names, types and collations of the function's result; nil if its columns are not those.

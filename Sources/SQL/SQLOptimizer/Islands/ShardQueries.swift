@@ -81,9 +81,10 @@ struct ShardQueries {
     var lookups: [Int: SQLWriter.Lookup] = [:]
     for (id, expressions) in unindexed.tables {
       let columns = (usedColumns[id] ?? []).sorted()
-      // A tablet's hidden columns are written as slots, which work only on the table itself.
+      // A tablet's hidden columns, except the row's number, are written as slots, which work only on the table itself.
       if !isLocal, case .table(let table) = rangeTable[id].source,
-        columns.contains(where: { $0 >= table.columns.count })
+        columns.contains(where: { $0 >= table.columns.count && rangeTable[id].columns[$0].name != RangeTable.rowColumn }
+        )
       {
         continue
       }

@@ -2,12 +2,15 @@ import SQLTree
 import SQLTypes
 
 /// An expression of a routine in a form that hands no whole array to SQLite, which would parse it for each element. It holds for
-/// arrays of one dimension that start at 1.
+/// arrays of one dimension that start at 1, and for JSON arrays.
 package struct ElementAccess: Sendable {
   package enum Read: Sendable {
     /// An array of this one element.
     case element(slot: Int, index: RoutineExpression.Direct)
     case count(slot: Int)
+    /// The same for json and jsonb.
+    case jsonElement(slot: Int, index: RoutineExpression.Direct)
+    case jsonCount(slot: Int)
   }
 
   /// `array || value`, which has no index, or the assignment `array[index] := value`.
@@ -55,6 +58,21 @@ package struct ElementAccess: Sendable {
       {
         return parameter(.count(slot: slot), .int4)
       }
+      if case .call(var call) = value, let document = call.arguments.first,
+        case .variable(let slot, nil)? = planner.direct(document, places)
+      {
+        if call.signature.implementation == .sqlite("pg_jsonb_array_length") {
+          return parameter(.jsonCount(slot: slot), .int4)
+        }
+        if Self.jsonElements.contains(call.signature.implementation),
+          let index = planner.direct(call.arguments[1], places)
+        {
+          call.arguments = [
+            parameter(.jsonElement(slot: slot, index: index), document.type), .constant(.integer(0), .int4),
+          ]
+          return .call(call)
+        }
+      }
       return value.mapChildren(rewritten)
     }
     let rest = rewritten(value)
@@ -67,6 +85,10 @@ package struct ElementAccess: Sendable {
     self.local = local
     (reads, variables, self.change) = (found, whole, change)
   }
+
+  private static let jsonElements: [FunctionImplementation] = [
+    "pg_jsonb_element", "pg_jsonb_element_text", "pg_json_element", "pg_json_element_text",
+  ].map { .sqlite($0) }
 
   private static let counts: [FunctionImplementation] = ["pg_cardinality", "pg_array_length", "pg_array_upper"].map {
     .sqlite($0)

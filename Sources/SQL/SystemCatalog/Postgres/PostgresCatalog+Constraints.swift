@@ -41,9 +41,9 @@ extension PostgresCatalog {
     return rows + foreignKeyRows() + domainChecks()
   }
 
-  /// The checks of domains; they belong to no relation.
+  /// The checks of domains; they belong to the relation with the oid 0.
   private func domainChecks() -> [CatalogRow] {
-    guard objects.only == nil else { return [] }
+    guard objects.only?.contains(ObjectID(rawValue: 0)) != false else { return [] }
     return objects.definedTypes.flatMap { type in
       type.domainChecks.enumerated().map { position, check in
         var row = constraintRow(

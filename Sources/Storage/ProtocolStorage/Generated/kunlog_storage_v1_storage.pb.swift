@@ -935,7 +935,8 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
   }
 
   /// The open savepoints, outermost first. Their numbers ascend, and a transaction uses each number once. Before the
-  /// shard runs the fragments, it sets missing savepoints and releases all others.
+  /// shard runs the fragments, it sets the last one and releases later ones. Since feature level 30, the list has only the
+  /// innermost one and that of `before_savepoint`.
   package var savepoints: [UInt32] {
     get {_storage._savepoints}
     set {_uniqueStorage()._savepoints = newValue}

@@ -226,7 +226,9 @@ final class FragmentCursor: @unchecked Sendable {
     do throws(EngineFailure) {
       return try connection.checked { () throws(SQLiteError) in try statement.step() }
     } catch {
-      guard fragment.isWrite, error.constraint != nil, connection.isInTransaction else { throw error }
+      // A write that fails on the loop runs again on a worker.
+      guard fragment.isWrite, error.constraint != nil, connection.isInTransaction, !connection.isBrief
+      else { throw error }
       var failure = error
       failure.failingRow = RowDiagnosis.failingRow(of: statement, on: connection)
       throw failure

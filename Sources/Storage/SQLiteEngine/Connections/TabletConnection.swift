@@ -28,6 +28,14 @@ package final class TabletConnection: @unchecked Sendable {
     case merger
   }
 
+  /// When it registers PostgreSQL's functions. Registering all of them is most of the cost of opening and closing it.
+  package enum Registration {
+    case never
+    /// Only if no other connection changes the schema while this one is open, and no database is attached later.
+    case asNeeded
+    case all
+  }
+
   let purpose: Purpose
   /// The tablet whose file is the main database.
   let tablet: TabletID
@@ -72,12 +80,9 @@ package final class TabletConnection: @unchecked Sendable {
 
   /// Opens an existing tablet's file. Blocks.
   ///
-  /// - Parameters:
-  ///   - path: nil: a database in memory.
-  ///   - hasFunctions: whether statements may call PostgreSQL's functions. Registering these hundreds of functions is
-  ///     most of the cost of opening.
+  /// - Parameter path: nil: a database in memory.
   package convenience init(
-    path: String?, tablet: TabletID, purpose: Purpose, hasFunctions: Bool = true,
+    path: String?, tablet: TabletID, purpose: Purpose, functions: Registration = .all,
     sharing: SQLiteDatabase.Sharing = .shared
   ) throws(EngineFailure) {
     // If the tablet was dropped meanwhile, SQLite would create an empty file.
@@ -91,7 +96,7 @@ package final class TabletConnection: @unchecked Sendable {
     {
       throw EngineFailure(error, tablet: tablet)
     }
-    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, nil, handles: [], schemas: ForkSchemas([]))
+    try self.init(database, tablet, purpose, functions, nil, handles: [], schemas: ForkSchemas([]))
   }
 
   /// Opens the first fork and attaches the others. Blocks.
@@ -116,7 +121,7 @@ package final class TabletConnection: @unchecked Sendable {
     }
     try self.init(
       opened.mapError { EngineFailure($0, tablet: forks[0].tablet) }.get(), forks[0].tablet, purpose,
-      hasFunctions: true,
+      .asNeeded,
       spill, handles: handles, schemas: ForkSchemas(forks))
     let database = try database()
     overlays = try checked { () throws(SQLiteError) in
@@ -140,12 +145,13 @@ package final class TabletConnection: @unchecked Sendable {
   }
 
   private init(
-    _ database: SQLiteDatabase, _ tablet: TabletID, _ purpose: Purpose, hasFunctions: Bool, _ spill: SpillStore?,
+    _ database: SQLiteDatabase, _ tablet: TabletID, _ purpose: Purpose, _ registration: Registration,
+    _ spill: SpillStore?,
     handles: [ForkHandle], schemas: ForkSchemas
   ) throws(EngineFailure) {
     (self.handles, self.schemas) = (handles, schemas)
     do throws(SQLiteError) {
-      functions = hasFunctions ? try TabletFunctions(database, isOnForks: !handles.isEmpty) : nil
+      functions = registration == .never ? nil : try TabletFunctions(database, asNeeded: registration == .asNeeded)
       try database.execute(Self.settings(purpose))
     } catch {
       throw EngineFailure(error, tablet: tablet)

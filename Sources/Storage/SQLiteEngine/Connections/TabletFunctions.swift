@@ -12,12 +12,11 @@ final class TabletFunctions {
   let context: SessionContext
   private(set) var settings: ShardSession.Settings?
 
-  /// - Parameter isOnForks: then only this connection can change the schema that it sees.
-  init(_ database: SQLiteDatabase, isOnForks: Bool) throws(SQLiteError) {
+  init(_ database: SQLiteDatabase, asNeeded: Bool) throws(SQLiteError) {
     var conversion = ConversionContext.standard
     conversion.findTimeZone = { TimeZoneDatabase.zone(named: $0) }
     context = SessionContext(conversion: conversion)
-    if isOnForks {
+    if asNeeded {
       try PostgresFunctions.registerAsNeeded(on: database, context: context)
     } else {
       try PostgresFunctions.register(on: database, context: context)

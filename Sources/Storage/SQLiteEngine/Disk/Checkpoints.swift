@@ -122,7 +122,7 @@ final class Checkpoints {
   private nonisolated static func emptyWriteAheadLog(of id: TabletID, _ path: String) throws(EngineFailure) {
     // The last connection deletes the log once the file has all of it.
     guard FileSystem.exists(path + "-wal"), FileSystem.exists(path) else { return }
-    let connection = try TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false)
+    let connection = try TabletConnection(path: path, tablet: id, purpose: .reader, functions: .never)
     defer { connection.close() }
     // The query opens the log.
     _ = try connection.appliedIndex()

@@ -68,13 +68,13 @@ extension SQLiteEngine {
     let replaced = try await onWorker { () throws(FileError) in try directory.replaceTablet(id, by: path) }
     let version = directory.versions[id] ?? 0
     pool.retire(id)
-    LoopActor.start { [weak self] in
+    LoopActor.start { [self] in
       // If the engine is closed before, its next start removes them.
       try? await loopSleep(milliseconds: Self.replacedMilliseconds)
-      while self?.needsFormerFile(of: id, before: version) == true { try? await loopSleep(milliseconds: 1000) }
-      guard self?.isEnding == false else { return }
+      while needsFormerFile(of: id, before: version) { try? await loopSleep(milliseconds: 1000) }
+      guard !isEnding else { return }
       // A snapshot may have brought the tablet back under its first name.
-      try? await self?.remove(replaced.filter { !$0.hasPrefix(directory.tabletPath(id)) })
+      try? await remove(replaced.filter { !$0.hasPrefix(directory.tabletPath(id)) })
     }
   }
 

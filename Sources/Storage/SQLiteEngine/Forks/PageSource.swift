@@ -85,7 +85,7 @@ final class PageSource: @unchecked Sendable {
   private let state: Mutex<State>
 
   private init(path: String, tablet: TabletID, _ maker: Maker) throws(EngineFailure) {
-    connection = try TabletConnection(path: path, tablet: tablet, purpose: .reader, hasFunctions: false)
+    connection = try TabletConnection(path: path, tablet: tablet, purpose: .reader, functions: .never)
     let pageBytes = try connection.integer("SELECT page_size FROM pragma_page_size, _kunlog_tablet")
     var (database, log): (UnsafeMutablePointer<sqlite3_file>?, UnsafeMutablePointer<sqlite3_file>?) = (nil, nil)
     sqlite3_file_control(connection.handle, "main", SQLITE_FCNTL_FILE_POINTER, &database)

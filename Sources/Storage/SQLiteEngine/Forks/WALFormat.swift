@@ -18,25 +18,11 @@ enum WALFormat {
       (self.first, self.second) = (first, second)
     }
 
-    /// The same for a page. Each sum is the next word plus the two sums before it, so a word's share of the result is a Fibonacci
-    /// number. As products, the words can be added side by side.
+    /// The same for a page, but quicker.
     mutating func add(page: UnsafeRawPointer) {
-      let weights = Self.weights
-      let sums = kunlog_weighted_sums(page, weights, weights.count - 1)
-      (first, second) = (
-        UInt32(truncatingIfNeeded: sums) &+ weights[1] &* first &+ weights[0] &* second,
-        UInt32(sums >> 32) &+ weights[0] &* first &+ (weights[0] &+ weights[1]) &* second
-      )
+      let sums = kunlog_wal_checksum(UInt64(second) << 32 | UInt64(first), page, PageStore.pageBytes / 4)
+      (first, second) = (UInt32(truncatingIfNeeded: sums), UInt32(sums >> 32))
     }
-
-    /// Fibonacci's numbers modulo 2^32, from that of a page's count of words down to 0.
-    private static let weights: [UInt32] = {
-      var numbers: [UInt32] = [0, 1]
-      while numbers.count <= PageStore.pageBytes / 4 {
-        numbers.append(numbers[numbers.count - 1] &+ numbers[numbers.count - 2])
-      }
-      return numbers.reversed()
-    }()
   }
 
   static let headerBytes = 32

@@ -287,7 +287,7 @@ extension SQLiteEngine {
   ) async throws(SQLError) -> T {
     let path = directory.tabletPath(id)
     let result = try await work(writing: [id]) { () throws(EngineFailure) in
-      let connection = try TabletConnection(path: path, tablet: id, purpose: .applier)
+      let connection = try TabletConnection(path: path, tablet: id, purpose: .applier, functions: .asNeeded)
       defer { connection.close() }
       // SQLite also sorts the keys of a new index within this memory.
       try connection.setCache(bytes: 32 << 20)

@@ -10,7 +10,7 @@ extension SQLiteEngine {
     let path = directory.tabletPath(tablet)
     return try await workers.run {
       Result { () throws(EngineFailure) in
-        let connection = try TabletConnection(path: path, tablet: tablet, purpose: .reader, hasFunctions: false)
+        let connection = try TabletConnection(path: path, tablet: tablet, purpose: .reader, functions: .never)
         defer { connection.close() }
         try connection.beginSnapshot()
         return try ConflictTable(connection).list(skipped: skipped, limit: limit)

@@ -17,15 +17,11 @@ final class SnapshotInProgress {
   private var fixing: [TabletID: Task<Result<FixedTablet, EngineFailure>, Never>] = [:]
   /// Jobs that were accepted before it and not applied yet.
   private var underWay: [TabletID: ApplyLanes.Job]
-  private let lanes: ApplyLanes
-  private let workers: WorkerPool
-  private let sources: PageSource.Maker
-  private let isLost: (TabletID) -> Bool
+  private let engine: SQLiteEngine
 
   init(_ pending: Set<TabletID>, _ acceptance: UInt64, _ engine: SQLiteEngine) {
     (self.pending, self.acceptance, underWay) = (pending, acceptance, engine.lanes.last)
-    (lanes, workers, sources) = (engine.lanes, engine.workers, engine.history.sources)
-    isLost = { [weak engine] in engine?.tablets[$0]?.isLost == true }
+    self.engine = engine
   }
 
   /// Whether the tablet is in it and has not been read yet.
@@ -37,7 +33,7 @@ final class SnapshotInProgress {
   {
     // Entries that were accepted before the snapshot are part of it.
     await underWay.removeValue(forKey: id)?.done()
-    if let failure = lanes.failure { throw failure }
+    if let failure = engine.lanes.failure { throw failure }
     try requireCurrent()
     let tablet = try await fixed(id).value.mapError(\.error).get()
     let value = try await body(tablet)
@@ -56,7 +52,7 @@ final class SnapshotInProgress {
       var part = SnapshotFile.Part(id, length: tablet.sizeBytes)
       while part.offset < part.length {
         let bytes: [UInt8]
-        (bytes, part) = try await workers.run { [part] in
+        (bytes, part) = try await engine.workers.run { [part] in
           var part = part
           return Result { () throws(SQLError) in (part.framed(try tablet.bytes(from: part.offset)), part) }
         }.get()
@@ -70,7 +66,8 @@ final class SnapshotInProgress {
   func fixed(_ id: TabletID) -> Task<Result<FixedTablet, EngineFailure>, Never> {
     if let task = fixing[id] { return task }
     pending.remove(id)
-    let task = Task { @LoopActor [workers, sources, isLost = isLost(id)] () -> Result<FixedTablet, EngineFailure> in
+    let (workers, sources, isLost) = (engine.workers, engine.history.sources, engine.tablets[id]?.isLost == true)
+    let task = Task { @LoopActor () -> Result<FixedTablet, EngineFailure> in
       guard !isLost else {
         return .failure(EngineFailure(error: SQLError(.dataCorrupted, "this replica has lost tablet \(id)")))
       }

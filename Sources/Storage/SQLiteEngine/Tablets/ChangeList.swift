@@ -43,9 +43,9 @@ enum ChangeList {
 
   /// Ends that, within a transaction, and drops the trees of an unfinished `IndexBuild`.
   static func drop(_ connection: TabletConnection) throws(EngineFailure) {
-    for trigger in triggers { try connection.run("DROP TRIGGER IF EXISTS main.\(trigger)") }
-    for name in try connection.objectNames().sorted() where name == "_kunlog_change" || name.hasPrefix(IndexTree.prefix)
-    {
+    let names = try connection.objects().keys.sorted()
+    for name in names where triggers.contains(name) { try connection.run("DROP TRIGGER main.\(name)") }
+    for name in names where name == "_kunlog_change" || name.hasPrefix(IndexTree.prefix) {
       try connection.run("DROP TABLE main.\(name)")
     }
   }

@@ -71,9 +71,9 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
   static func resumed(
     _ id: TabletID, table: TableDefinition, indexes: [IndexDefinition], path: String, spill: SpillStore
   ) throws(EngineFailure) -> IndexBuild? {
-    let connection = try TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false)
+    let connection = try TabletConnection(path: path, tablet: id, purpose: .reader, functions: .never)
     defer { connection.close() }
-    guard try connection.objectNames().contains(filledTrees) else { return nil }
+    guard try connection.objects()[filledTrees] != nil else { return nil }
     let former = try FormerTable(connection, id)
     var filled = try connection.rows("SELECT name, form FROM \(filledTrees)")
     let trees = try IndexTree.plan(table, indexes, former, connection).compactMap { planned -> IndexTree? in
@@ -247,7 +247,7 @@ final class IndexBuild: ShadowWork, @unchecked Sendable {
   func attach(to recorded: [IndexDefinition], of recordedTable: TableDefinition, _ connection: TabletConnection)
     throws(EngineFailure)
   {
-    let present = try connection.objectNames()
+    let present = try connection.objects().keys
     var (unused, statements) = (trees, [String]())
     for index in recorded {
       let targets = IndexTree.targets(id, recordedTable, index, former).filter { !present.contains($0.name) }

@@ -34,8 +34,8 @@ struct IndexTree: Sendable {
   static func plan(
     _ table: TableDefinition, _ indexes: [IndexDefinition], _ former: FormerTable, _ connection: TabletConnection
   ) throws(EngineFailure) -> [IndexTree] {
-    let (id, present) = (connection.tablet, try connection.objectNames())
-    let trial = try TabletConnection(path: nil, tablet: id, purpose: .applier)
+    let (id, present) = (connection.tablet, try connection.objects().keys)
+    let trial = try TabletConnection(path: nil, tablet: id, purpose: .applier, functions: .asNeeded)
     defer { trial.close() }
     try trial.run(former.text)
     var trees: [IndexTree] = []
@@ -143,11 +143,5 @@ struct IndexTree: Sendable {
 
   private func match(_ count: Int, by comparison: String) -> String {
     (1...count).map { "c\($0) \(comparison) ?\($0)" }.joined(separator: " AND ")
-  }
-}
-
-extension TabletConnection {
-  func objectNames() throws(EngineFailure) -> Set<String> {
-    Set(try rows("SELECT name FROM main.sqlite_schema").compactMap { $0[0].textValue })
   }
 }

@@ -112,9 +112,7 @@ struct FormerTable: Equatable {
   }
 
   init(_ connection: TabletConnection, _ id: TabletID) throws(EngineFailure) {
-    text =
-      try connection.rows("SELECT sql FROM main.sqlite_schema WHERE name = '\(TabletSchema.tableName(id))'")
-      .first?[0].textValue ?? ""
+    text = try connection.objects()[TabletSchema.tableName(id)]?.text ?? ""
     if try connection.hasDefinitionIndex() {
       definitionIndex = UInt64(try connection.integer("SELECT definition_index FROM main._kunlog_tablet") ?? 0)
     }

@@ -20,8 +20,8 @@ extension TabletConnection {
 
   /// The triggers, or the key tables.
   func names(_ type: String) throws(EngineFailure) -> [String] {
-    try rows("SELECT name FROM main.sqlite_schema WHERE type = '\(type)' AND name GLOB 'k[0-9]*' ORDER BY name")
-      .compactMap { $0[0].textValue }
+    try objects().filter { $1.type == type && $0.hasPrefix("k") && $0.dropFirst().first?.isNumber == true }.keys
+      .sorted()
   }
 
   /// Gives the key tables of indexes the names that belong to other ids, and drops their triggers.

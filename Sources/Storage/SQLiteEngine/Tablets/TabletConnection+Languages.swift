@@ -17,7 +17,9 @@ extension TabletConnection {
   /// The trees that another version has sorted, or whose rows it has chosen. A unique index might fail in one replica alone.
   func outdatedTrees() throws(EngineFailure) -> [String] {
     guard try integer("PRAGMA main.application_id") != SQLiteDatabase.languageVersion else { return [] }
-    return try trees(where: "instr(sql, '\(SQLType.localeCollationPrefix)') AND sql GLOB 'CREATE INDEX *'")
+    return try objects().filter {
+      $1.text.hasPrefix("CREATE INDEX ") && $1.text.contains(SQLType.localeCollationPrefix)
+    }.keys.sorted()
   }
 
   /// Sorts those again, and leaves nothing in the write-ahead log. Blocks.
@@ -31,7 +33,7 @@ extension TabletConnection {
 
   /// Drops the trees that these indexes do not have, or have with other languages.
   func dropSortedTrees(except indexes: [IndexDefinition], of table: TableDefinition) throws(EngineFailure) {
-    for name in try trees(where: "name GLOB '*\(TabletSchema.sortedSuffix)'") {
+    for name in try objects().filter({ $1.type == "index" && $0.hasSuffix(TabletSchema.sortedSuffix) }).keys.sorted() {
       let stored = try rows("SELECT coll FROM pragma_index_xinfo('\(name)', 'main') WHERE key ORDER BY seqno").map {
         $0[0].textValue.flatMap { $0.hasPrefix(SQLType.localeCollationPrefix) ? $0 : nil }
       }
@@ -39,10 +41,5 @@ extension TabletConnection {
       guard wanted.isEmpty || !stored.starts(with: wanted.map { $0?.sqliteLanguageName }) else { continue }
       try run("DROP INDEX main.\(TabletSchema.quoted(name))")
     }
-  }
-
-  private func trees(where condition: String) throws(EngineFailure) -> [String] {
-    try rows("SELECT name FROM main.sqlite_schema WHERE type = 'index' AND \(condition) ORDER BY name")
-      .compactMap { $0[0].textValue }
   }
 }

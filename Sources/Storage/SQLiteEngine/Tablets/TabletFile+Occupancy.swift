@@ -15,7 +15,7 @@ extension TabletFile {
   ///
   /// - Parameter heapBar: nil: no heap is allowed, as below feature level 30.
   static func occupancy(_ path: String, _ id: TabletID, heapBar: HeapBar?) -> TabletOccupancy? {
-    guard let connection = try? TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false) else {
+    guard let connection = try? TabletConnection(path: path, tablet: id, purpose: .reader, functions: .never) else {
       return nil
     }
     defer { connection.close() }

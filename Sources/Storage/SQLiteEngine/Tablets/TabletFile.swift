@@ -51,29 +51,37 @@ enum TabletFile {
     -> Finding
   {
     let connection = try TabletConnection(
-      path: path, tablet: id, purpose: .reader, hasFunctions: false, sharing: sharing)
+      path: path, tablet: id, purpose: .reader, functions: .never, sharing: sharing)
     defer { connection.close() }
-    let objects = try connection.rows("SELECT name, instr(sql, 'definition_index') FROM sqlite_schema")
-    func object(_ name: String) -> [StoredValue]? { objects.first { $0[0].textValue == name } }
-    guard let description = object("_kunlog_tablet"),
-      case let definitionIndex = description[1].integerValue == 0 ? "0" : "definition_index",
+    let objects = try connection.objects()
+    guard objects["_kunlog_tablet"] != nil,
+      case let definitionIndex = try connection.hasDefinitionIndex() ? "definition_index" : "0",
       let row = try connection.rows("SELECT applied_index, generation, \(definitionIndex) FROM _kunlog_tablet").first,
       let index = row[0].integerValue, let generation = row[1].integerValue
     else { return .unfinished }
     var indexes = try connection.indexes()
-    let refusals = try object("_kunlog_refusal") == nil ? [:] : connection.refusals()
+    let refusals = try connection.refusals()
     for case .index(let id) in refusals.keys { indexes.insert(id) }
     var summary = TabletSummary(
       indexes: indexes, generation: UInt64(generation), appliedIndex: UInt64(index),
       definitionIndex: UInt64(row[2].integerValue ?? 0), refusals: refusals)
-    summary.notesChanges = object("_kunlog_change") != nil
+    summary.notesChanges = objects["_kunlog_change"] != nil
     summary.hasOutdatedOrder = try !connection.outdatedTrees().isEmpty
-    if object(ConflictTable.name) != nil { summary.conflicts = try ConflictTable(connection).count() }
+    if objects[ConflictTable.name] != nil { summary.conflicts = try ConflictTable(connection).count() }
     return .tablet(summary)
   }
 }
 
 extension TabletConnection {
+  /// The file's tables, indexes and triggers, by name. An index of a constraint has no text.
+  ///
+  /// Most questions about the schema share this statement, because preparing one costs more than running it.
+  func objects() throws(EngineFailure) -> [String: (type: String, text: String)] {
+    try rows("SELECT name, type, sql FROM main.sqlite_schema").reduce(into: [:]) { objects, row in
+      objects[row[0].textValue ?? ""] = (row[1].textValue ?? "", row[2].textValue ?? "")
+    }
+  }
+
   /// Records, within a transaction, that the tablet contains the shard's entries up to the index.
   func setAppliedIndex(_ index: UInt64) throws(EngineFailure) {
     try integer("UPDATE main._kunlog_tablet SET applied_index = ?1", Int64(index))
@@ -89,16 +97,13 @@ extension TabletConnection {
 
   /// The indexes besides the primary key, except GIN indexes of versions without key tables: those are made again.
   func indexes() throws(EngineFailure) -> Set<ObjectID> {
-    let rows = try rows(
-      "SELECT name FROM main.sqlite_schema WHERE type = 'index' AND sql IS NOT NULL "
-        + "AND sql NOT LIKE '%\(TabletSchema.formerEmptyCondition)'")
-    return Set(rows.compactMap { row in row[0].textValue.flatMap { TabletSchema.indexID($0) } })
+    let indexes = try objects().filter { $1.type == "index" && !$1.text.hasSuffix(TabletSchema.formerEmptyCondition) }
+    return Set(indexes.keys.compactMap { TabletSchema.indexID($0) })
   }
 
   /// False in files of versions that could not alter tables.
   func hasDefinitionIndex() throws(EngineFailure) -> Bool {
-    try integer(
-      "SELECT count(*) FROM pragma_table_info('_kunlog_tablet', 'main') WHERE name = 'definition_index'") == 1
+    try objects()["_kunlog_tablet"]?.text.contains("definition_index") == true
   }
 }
 
@@ -147,9 +152,7 @@ extension TabletConnection {
     return refusals
   }
 
-  private func hasRefusals() throws(EngineFailure) -> Bool {
-    try integer("SELECT count(*) FROM sqlite_schema WHERE name = '_kunlog_refusal'") == 1
-  }
+  private func hasRefusals() throws(EngineFailure) -> Bool { try objects()["_kunlog_refusal"] != nil }
 }
 
 extension TabletPart {

@@ -21,9 +21,9 @@ final class EngineTransaction {
   var keepsLocks = false
   /// See `UnloggedLocks`. Undone writes count too.
   var hasUnloggedLocks = false
-  /// Open savepoints, outermost first. They are set in a view before its next write.
-  var savepoints: [UInt32] = []
-  /// Where they are among its row locks.
+  /// The innermost open savepoint. It is set in a view before its next write.
+  var savepoint: UInt32?
+  /// The position of each savepoint among its row locks.
   var lockMarks = SavepointMarks()
   /// The commits that its statements see; nil: all.
   var snapshot: Moment?

@@ -63,7 +63,7 @@ struct GapLocks {
     session.noteError = nil
     let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
     var lock = Lock(
-      number: lastNumber, owner: owner, savepoint: transaction.savepoints.last,
+      number: lastNumber, owner: owner, savepoint: transaction.savepoint,
       statement: isFull ? nil : TransactionReads.Statement(fragment: fragment, session: session, marks: marks))
     for tablet in fragment.distinctTablets {
       lock.watched = fragment.watchedWrites(in: tablet)

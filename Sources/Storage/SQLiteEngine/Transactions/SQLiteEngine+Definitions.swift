@@ -73,7 +73,7 @@ extension SQLiteEngine {
     defer { unlockIfUnused(tablet, transaction) }
     try await lockWhole(tablet, .againstWrites, transaction)
     let view = transaction.view(of: tablet)
-    view.setSavepoints(transaction.savepoints)
+    view.setSavepoint(transaction.savepoint)
     view.define(definition, columnCount: definition.columnCount)
   }
 }

@@ -47,7 +47,7 @@ struct TabletWrite {
   func start(_ fragment: ShardFragment, _ session: ShardSession) throws(EngineFailure) -> FragmentProgress {
     var waits = false
     defer { if !waits, !view.holdsLocks { engine.unlockIfUnused(tablet, transaction) } }
-    view.setSavepoints(transaction.savepoints)
+    view.setSavepoint(transaction.savepoint)
     if fragment.locksOwnRow(in: view), !transaction.options.isSerializable { return .done(affected: 1, rows: nil) }
     // A row that it does not find may be in the commits that the fork lacks.
     if fragment.mayLag, transaction.snapshot == nil, let (fork, moment) = view.useLaggingFork(history),
@@ -157,7 +157,7 @@ struct TabletWrite {
   private func change(_ fragment: ShardFragment, after first: Run, _ session: ShardSession) async throws(EngineFailure)
     -> ForkWrite
   {
-    let ownsRows = !view.holdsLocks && transaction.savepoints.isEmpty
+    let ownsRows = !view.holdsLocks && transaction.savepoint == nil
     let gaps = GapLocking(engine: engine, transaction: transaction, ownsRowsOf: ownsRows ? tablet : nil)
     var isRepeated = false
     var rowMark: Int?

@@ -1,3 +1,4 @@
+import Coordination
 import StorageEngine
 import StorageModel
 
@@ -75,7 +76,7 @@ struct OwnChanges {
   /// Whether the table gets another definition after the mark.
   func redefines(after mark: Int) -> Bool { redefinitions.last.map { $0.mark >= mark } ?? false }
 
-  mutating func setSavepoints(_ numbers: [UInt32]) { savepoints.set(numbers, at: mark) }
+  mutating func setSavepoint(_ innermost: UInt32?) { savepoints.set(innermost: innermost, at: mark) }
 
   /// Releases the savepoints after this one, and returns its mark.
   mutating func returnTo(savepoint number: UInt32) -> Int { savepoints.returnTo(number) ?? mark }

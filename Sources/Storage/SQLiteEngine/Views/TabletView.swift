@@ -288,7 +288,7 @@ final class TabletView {
   /// The table is altered when a statement needs it.
   func define(_ definition: TabletRedefinition, columnCount: Int) { own.append(definition, columnCount: columnCount) }
 
-  func setSavepoints(_ numbers: [UInt32]) { own.setSavepoints(numbers) }
+  func setSavepoint(_ innermost: UInt32?) { own.setSavepoint(innermost) }
 
   func rollback(toSavepoint number: UInt32) { undo(to: own.returnTo(savepoint: number)) }
 

@@ -30,6 +30,8 @@ extension ExecuteCall {
         from: Timestamp(wire: question.oldestSnapshot), forMilliseconds: Self.leaseMilliseconds)
       service.engine.keepVersions(
         for: question.longSnapshots.map { Timestamp(wire: $0) }, forMilliseconds: Self.leaseMilliseconds)
+      // A renewal grants no snapshot, so the leader need not ask its followers, which would end the group's rest.
+      if service.machine.isLeader { return nil }
     }
     let isUnsettled = askedTablets.map { service.prepared.hasUnsettled($0) } ?? service.prepared.hasAnyUnsettled
     guard isUnsettled || !service.machine.isLeader || !service.replica.mayRead() else {

@@ -17,7 +17,8 @@ extension ExecuteCall {
         // Requests that only read do not name the savepoints, unless they alter a tablet.
         let namesSavepoints =
           !shape.onlyReads || shape.locksGaps || shape.namesOwnDefinition || request.rollbackToSavepoint > 0
-        try service.engine.setSavepoints(namesSavepoints ? savepoints : nil, in: id)
+        if namesSavepoints { try service.engine.setSavepoint(savepoints.last, in: id) }
+        try service.engine.beginRequest(in: id)
       } catch {
         throw EngineFailure(error: error)
       }

@@ -5,7 +5,7 @@ package struct JSONDocument: Sendable {
   /// The parsed value; objects keep the order and duplicates of their members.
   package let value: JSONValue
   /// The texts of the elements or of the members' values.
-  private let parts: [String]
+  package let parts: [String]
 
   /// Parses a document.
   /// - Throws: 22P02 and similar errors for malformed text.

@@ -113,6 +113,23 @@ def upsert(seed):
 
 assert list(pool.map(upsert, range(1, 5))) == [{None}] * 4
 
+# Upserts of many rows in one order do not deadlock, whether their rows are new or not, and each fires its trigger once.
+db.execute("create function bump() returns trigger language plpgsql as 'begin new.version := old.version + 1; return new; end'")
+for table in "tally", "split_tally":
+    db.execute(f"create table {table} (id int primary key, n int, version int default 1)")
+    db.execute(f"create trigger bump before update on {table} for each row execute function bump()")
+    if table == "split_tally":
+        split(table, "id")
+
+    def tally(seed, table=table):
+        link, chance = connect(port + seed % 3), random.Random(seed)
+        statement = f"insert into {table} select unnest(%s::int[]), 1 on conflict (id) do update set n = {table}.n + 1"
+        for first in range(0, 250, 10):
+            assert link.execute(statement, [sorted(chance.sample(range(first, first + 40), 20))]).rowcount == 20
+
+    list(pool.map(tally, range(4)))
+    assert db.execute(f"select sum(n), bool_and(n = version) from {table}").fetchone() == (2000, True)
+
 # An INSERT that waits for a unique value has not locked its parent yet.
 for cart in 2, 3:
     db.execute(f"begin; insert into item values ({cart}, 1, 'c{cart}', 1)")
@@ -135,6 +152,15 @@ waiting = pool.submit(other.execute, "update shop.account set balance = 5 where 
 assert not wait([waiting], 1).done
 one.execute("commit")
 assert waiting.result() == 1
+
+# A stored program's REPLACE of many rows works for a client of PostgreSQL's dialect, on a table with its triggers.
+one.execute("create table shop.stock (id int primary key, n int)")
+one.execute(f"insert into shop.stock values {', '.join(f'({n}, 1)' for n in range(10))}")
+one.execute(f"create procedure shop.refill() replace into shop.stock values {', '.join(f'({n}, 2)' for n in range(5, 15))}")
+db.execute("create function pass() returns trigger language plpgsql as 'begin return new; end'")
+db.execute("create trigger pass before insert on shop.stock for each row execute function pass()")
+db.execute("call shop.refill()")
+assert db.execute("select count(*), sum(n) from shop.stock").fetchone() == (15, 25)
 
 # A shard takes any number of open savepoints.
 db.execute("begin; " + "savepoint s; " * 5000)

@@ -26,6 +26,8 @@ POLICY = GRANT + SECURE + "create policy p on t using ({});"
 LIST = "create or replace view list as select {} as id; grant select on list to guest;"
 LOOP = "create or replace function {}() returns int stable language plpgsql as 'begin loop return {}; end loop; end';"
 NESTED = LOOP.format("callee", 2) + LOOP.format("caller", "callee()") + POLICY.format("id = caller()")
+DYNAMIC = """create function dynamic(what text) returns int stable language plpgsql
+    as $$ declare n int; begin execute format('{}', what) into n; return n; end $$;"""
 IN_TEAM = "pg_has_role('team', 'member')"
 # Fails with 22012 unless it sees exactly Ada's row.
 ADA = "set app.tenant = 'Ada'; select 1 / (count(*) = 1 and min(name) = 'Ada')::int from t"
@@ -66,6 +68,9 @@ CASES = [
     (GRANT + SECURE, "alter table t disable row level security", "table t", "42501"),
     (LIST.format(2) + POLICY.format("id in (table list)"), LIST.format(1), "table t", "42501"),
     (NESTED, LOOP.format("callee", 1), "table t", "42501"),
+    (LOOP.format("callee", 2) + DYNAMIC.format("select %I()") + POLICY.format("id = dynamic('callee')"),
+     LOOP.format("callee", 1), "table t", "42501"),
+    (LIST.format(2) + DYNAMIC.format("table %I") + POLICY.format("id = dynamic('list')"), LIST.format(1), "table t", "42501"),
     (POLICY.format(IN_TEAM), "grant team to guest", "table t", "42501"),
     (POLICY.format(IN_TEAM) + "grant team to guest", "", "table t", None),
     (VIEW.format(f"case when {IN_TEAM} then name end"), "grant team to guest", "table v", "42501"),

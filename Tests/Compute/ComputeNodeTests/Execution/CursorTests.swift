@@ -27,6 +27,29 @@ import Testing
     try await cluster.run("commit")
   }
 
+  @Test(arguments: ["close c", "fetch 2 from c", "select 1"], ["commit", "rollback"])
+  func `A cursor after a write reads on only for another statement`(next: String, end: String) async throws {
+    let cluster = try await cluster()
+    let session = try #require(cluster.session as? ComputeSession)
+    try await cluster.run("begin; insert into t values (0)")
+    try await cluster.run("declare c cursor for select n, repeat('x', 9000 + n) from t order by n")
+    #expect(try await cluster.query("fetch c").map { $0[0] } == ["0"])
+    #expect(session.cursors.occupant?.occupiesTransaction == true)
+    try await cluster.run(next)
+    #expect((session.cursors.occupant?.occupiesTransaction == true) == next.hasPrefix("fetch"))
+    try await cluster.run(end)
+    #expect(try await cluster.query("select count(*) from t") == [[end == "commit" ? "1501" : "1500"]])
+  }
+
+  @Test func `An error in a cursor's later row waits for the FETCH that gets there`() async throws {
+    let cluster = try await cluster()
+    try await cluster.run("begin; insert into t values (0)")
+    try await cluster.run("declare c cursor for select 1 / (n - 1400), repeat('x', 9000 + n) from t order by n")
+    try await cluster.run("insert into t values (-1)")
+    #expect(try await cluster.run("move 1000 in c") == "MOVE 1000")
+    #expect(await cluster.failure("move all in c")?.sqlState == .divisionByZero)
+  }
+
   @Test func `A cursor ends with its transaction unless it is held`() async throws {
     let cluster = try await cluster()
     try await cluster.run("begin; declare a cursor for select n from t order by n")

@@ -35,6 +35,7 @@ final class ObservedMetadata: MetadataAccess {
 
   var image: Image { real.image }
   var imageIndex: UInt64 { real.imageIndex }
+  var featureLevel: UInt32 { image.featureLevel }
   var catalogIndex: UInt64 { real.catalogIndex }
   var schemaIndex: UInt64 { real.schemaIndex }
 

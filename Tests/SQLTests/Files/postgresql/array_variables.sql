@@ -74,3 +74,53 @@ SELECT assigned(4);
 --> {3,2,3}{1,4}
 SELECT assigned(-4);
 --> ERROR 23514: value for domain positive violates check constraint "positive_check"
+-- Elements of JSON arrays, and of documents that are no arrays.
+CREATE FUNCTION json_parts(b jsonb, j json) RETURNS SETOF text LANGUAGE plpgsql AS $$
+  BEGIN
+    FOR g IN -4..3 LOOP RETURN NEXT concat_ws('|', g, b -> g, b ->> g, j -> g, j ->> (g + 0), b -> g ->> 'a'); END LOOP;
+    b := '[7]';
+    RETURN NEXT concat(b -> 0, b -> 1, jsonb_array_length(b), json_array_length(j));
+  END $$;
+--> CREATE FUNCTION
+SELECT json_parts('["x\"", null, {"a": 1.50}]', ' [1e2,  {"a" :  [ ]}, "é"]');
+--> [json_parts text]
+--> "-1|{\"a\": 1.50}|{\"a\": 1.50}|\"é\"|é|1.50"
+--> "-2|null|{\"a\" :  [ ]}|{\"a\" :  [ ]}"
+--> "-3|\"x\\\"\"|x\"|1e2|1e2"
+--> "0|\"x\\\"\"|x\"|1e2|1e2"
+--> "1|null|{\"a\" :  [ ]}|{\"a\" :  [ ]}"
+--> "2|{\"a\": 1.50}|{\"a\": 1.50}|\"é\"|é|1.50"
+--> -4
+--> 3
+--> 713
+SELECT json_parts('5', '[]');
+--> [json_parts text]
+--> "-1|5|5"
+--> "0|5|5"
+--> -2
+--> -3
+--> -4
+--> 1
+--> 2
+--> 3
+--> 710
+SELECT json_parts(NULL, '[1,null]');
+--> [json_parts text]
+--> "-1|null"
+--> "-2|1|1"
+--> "0|1|1"
+--> "1|null"
+--> -3
+--> -4
+--> 2
+--> 3
+--> 712
+SELECT json_parts('{"a": 1}', '{"a": 1}');
+--> ERROR 22023: cannot get array length of a non-array
+CREATE FUNCTION json_sum(list jsonb) RETURNS bigint LANGUAGE plpgsql AS $$
+  DECLARE total bigint := 0; g int := 0;
+  BEGIN WHILE g < jsonb_array_length(list) LOOP total := total + (list ->> g)::int; g := g + 1; END LOOP; RETURN total; END $$;
+--> CREATE FUNCTION
+SELECT json_sum(jsonb_agg(g)) FROM generate_series(1, 5000) g;
+--> [json_sum int8]
+--> 12502500

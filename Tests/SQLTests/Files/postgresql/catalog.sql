@@ -139,3 +139,38 @@ SELECT a.amname, o.opcname FROM pg_index JOIN pg_opclass o ON o.oid = ANY (indcl
 --> [amname name | opcname name]
 --> btree | range_ops
 --> gist | range_ops
+-- Lookups by the referenced table, by the oid 0 and by a type's name.
+CREATE DOMAIN nights AS int CONSTRAINT some_nights CHECK (VALUE > 0);
+--> CREATE DOMAIN
+CREATE TABLE room (id int PRIMARY KEY, next_to int REFERENCES room);
+--> CREATE TABLE
+CREATE TABLE guest (id int PRIMARY KEY, room int REFERENCES room, friend int REFERENCES guest);
+--> CREATE TABLE
+SELECT conname FROM pg_constraint WHERE confrelid = 'room'::regclass ORDER BY 1;
+--> [conname name]
+--> guest_room_fkey
+--> room_next_to_fkey
+SELECT conname FROM pg_constraint k JOIN pg_class c ON k.confrelid = c.oid WHERE relname = 'guest';
+--> [conname name]
+--> guest_friend_fkey
+SELECT conname FROM pg_constraint WHERE confrelid IN (0, 'guest'::regclass) AND conname ~ '^(room|guest|some)_(pkey|friend|nights)' ORDER BY 1;
+--> [conname name]
+--> guest_friend_fkey
+--> guest_pkey
+--> room_pkey
+--> some_nights
+SELECT conname FROM pg_constraint WHERE conrelid = 0 AND contypid = 'nights'::regtype;
+--> [conname name]
+--> some_nights
+SELECT typname, typtype FROM pg_type WHERE typname IN ('room', 'nights', '_nights', 'int4') ORDER BY typtype, length(typname);
+--> [typname name | typtype "char"]
+--> int4 | b
+--> _nights | b
+--> room | c
+--> nights | d
+SELECT typname FROM pg_type WHERE typname LIKE 'gues_';
+--> [typname name]
+--> guest
+SELECT typname FROM pg_type WHERE typname LIKE 'nigh%';
+--> [typname name]
+--> nights

@@ -86,3 +86,46 @@ SELECT v FROM item ORDER BY v;
 --> 1
 --> 2
 --> 3
+-- A computed name may be that of any function.
+CREATE FUNCTION by_name(what text) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+  DECLARE n bigint; BEGIN EXECUTE format('SELECT %I()', what) INTO n; RETURN n; END $$;
+--> CREATE FUNCTION
+UPDATE item SET v = 0;
+--> UPDATE 3
+UPDATE item SET v = 1 + by_name('written');
+--> UPDATE 3
+SELECT v FROM item ORDER BY v;
+--> [v int4]
+--> 1
+--> 2
+--> 3
+-- A block with EXCEPTION undoes every kind of effect, also one that follows steps without any, or comes from an inner block.
+CREATE FUNCTION clear() RETURNS int LANGUAGE plpgsql AS $$ BEGIN UPDATE item SET v = -1; RETURN 0; END $$;
+--> CREATE FUNCTION
+CREATE FUNCTION undone(kind int) RETURNS text LANGUAGE plpgsql AS $$
+  DECLARE n int := 0; t text;
+  BEGIN
+    PERFORM set_config('app.step', 'before', true);
+    BEGIN
+      n := n + 1;
+      BEGIN
+        IF kind = 1 THEN n := n + clear();
+        ELSIF kind = 2 THEN t := set_config('app.step', 'inside', true);
+        ELSIF kind = 3 THEN DELETE FROM item;
+        ELSIF kind = 4 THEN n := 'x' || n;
+        END IF;
+      EXCEPTION WHEN invalid_text_representation THEN UPDATE item SET v = 9;
+      END;
+      n := 1 / (n - n);
+    EXCEPTION WHEN division_by_zero THEN NULL;
+    END;
+    RETURN concat_ws(' ', n, current_setting('app.step'), (SELECT sum(v) FROM item));
+  END $$;
+--> CREATE FUNCTION
+SELECT undone(g) FROM generate_series(0, 4) g;
+--> [undone text]
+--> 1 before 6
+--> 1 before 6
+--> 1 before 6
+--> 1 before 6
+--> 1 before 6

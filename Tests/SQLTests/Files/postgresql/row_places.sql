@@ -178,3 +178,16 @@ SELECT n, count(*) FROM log GROUP BY n;
 --> 5 | 4
 --> 6 | 4
 --> 7 | 3
+-- Duplicates by an expression, in a table without a key.
+CREATE TABLE mails (address text);
+--> CREATE TABLE
+INSERT INTO mails SELECT CASE g % 2 WHEN 0 THEN 'User' ELSE 'USER' END || g / 3 FROM generate_series(1, 30) g;
+--> INSERT 0 30
+DELETE FROM mails a USING mails b WHERE a.ctid < b.ctid AND lower(a.address) = lower(b.address);
+--> DELETE 19
+SELECT count(*), count(DISTINCT lower(address)) FROM mails;
+--> [count int8 | count int8]
+--> 11 | 11
+SELECT count(*), count(b.ctid) FROM mails a LEFT JOIN mails b ON a.ctid <> b.ctid AND length(a.address) = length(b.address) + 1;
+--> [count int8 | count int8]
+--> 20 | 10
