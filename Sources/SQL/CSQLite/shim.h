@@ -64,7 +64,6 @@ static inline void kunlog_sqlite3_require_cached_reads(int isRequired) {
 //
 // Each sum is the next word plus the two sums before it. The polynomial of that rule, 1 - z - z^2, divides 1 - 7z^4 + z^8, whose own
 // rule takes four words at a time. The quotient then gives the sums from its last eight results.
-// Wider vectors with products are no gain: some processors lower their clock for those, and so slow all other work by a tenth.
 static inline unsigned long long kunlog_wal_checksum(unsigned long long sums, const void *words, long count) {
   typedef unsigned four __attribute__((vector_size(16), aligned(1), may_alias));
   unsigned first = (unsigned)sums, second = (unsigned)(sums >> 32);

@@ -13,14 +13,13 @@ extension CatalogView {
     guard let key, let values = values(key.source, loaded) else { return self }
     var ids: Set<ObjectID> = []
     for value in values {
+      let id = value.integerValue.flatMap { UInt32(exactly: $0) }.map { ObjectID(rawValue: $0) }
       switch key.key {
-      case .relation, .table:
-        if let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }) { ids.insert(ObjectID(rawValue: oid)) }
+      case .relation, .table: if let id { ids.insert(id) }
       case .referenced:
         // All other constraints have 0 there.
         guard value.integerValue != 0 else { return self }
-        guard let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }) else { continue }
-        ids.formUnion(image.referencingTables[ObjectID(rawValue: oid)] ?? [])
+        if let id { ids.formUnion(image.referencingTables[id] ?? []) }
       case .history: break
       case .name: if let name = value.textValue { ids.formUnion(relations(named: name)) }
       }

@@ -27,9 +27,7 @@ struct ConflictTable {
   init(_ connection: TabletConnection) { self.connection = connection }
 
   func count() throws(EngineFailure) -> Int {
-    guard try connection.integer("SELECT count(*) FROM sqlite_schema WHERE name = '\(Self.name)'") == 1 else {
-      return 0
-    }
+    guard try connection.objects()[Self.name] != nil else { return 0 }
     return Int(try connection.integer("SELECT count(*) FROM \(Self.name)") ?? 0)
   }
 

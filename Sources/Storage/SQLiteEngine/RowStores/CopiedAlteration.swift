@@ -66,7 +66,7 @@ struct CopiedAlteration: Sendable {
       connection.definitions = changeset.definitions
       try ChangeApplier(connection).apply(changeset.bytes)
     }
-    return (connection, try connection.refusals())
+    return (connection, try connection.refusals(among: connection.objects()))
   }
 
   /// A failure of the machine or of the store may pass, so the entry must be applied again.

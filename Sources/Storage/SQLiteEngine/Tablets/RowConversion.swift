@@ -112,8 +112,9 @@ struct FormerTable: Equatable {
   }
 
   init(_ connection: TabletConnection, _ id: TabletID) throws(EngineFailure) {
-    text = try connection.objects()[TabletSchema.tableName(id)]?.text ?? ""
-    if try connection.hasDefinitionIndex() {
+    let objects = try connection.objects()
+    (text, indexes) = (objects[TabletSchema.tableName(id)]?.text ?? "", objects.indexes)
+    if objects.hasDefinitionIndex {
       definitionIndex = UInt64(try connection.integer("SELECT definition_index FROM main._kunlog_tablet") ?? 0)
     }
     var places: [(place: Int64, number: Int)] = []
@@ -125,7 +126,6 @@ struct FormerTable: Equatable {
       if let place = row[1].integerValue, place > 0 { places.append((place, columns.count)) }
     }
     key = places.sorted { $0.place < $1.place }.map(\.number)
-    indexes = try connection.indexes()
   }
 
   /// The columns by which rows are found.

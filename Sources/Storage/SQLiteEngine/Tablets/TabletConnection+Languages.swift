@@ -15,9 +15,9 @@ extension TabletConnection {
   }
 
   /// The trees that another version has sorted, or whose rows it has chosen. A unique index might fail in one replica alone.
-  func outdatedTrees() throws(EngineFailure) -> [String] {
+  func outdatedTrees(among objects: SchemaObjects) throws(EngineFailure) -> [String] {
     guard try integer("PRAGMA main.application_id") != SQLiteDatabase.languageVersion else { return [] }
-    return try objects().filter {
+    return objects.filter {
       $1.text.hasPrefix("CREATE INDEX ") && $1.text.contains(SQLType.localeCollationPrefix)
     }.keys.sorted()
   }
@@ -25,7 +25,7 @@ extension TabletConnection {
   /// Sorts those again, and leaves nothing in the write-ahead log. Blocks.
   func sortOutdatedTrees() throws(EngineFailure) {
     try inTransaction { () throws(EngineFailure) in
-      for name in try outdatedTrees() { try run("REINDEX main.\(TabletSchema.quoted(name))") }
+      for name in try outdatedTrees(among: objects()) { try run("REINDEX main.\(TabletSchema.quoted(name))") }
       try noteLanguageVersion()
     }
     try run("PRAGMA main.wal_checkpoint(TRUNCATE)")

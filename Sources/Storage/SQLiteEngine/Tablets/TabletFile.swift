@@ -55,33 +55,24 @@ enum TabletFile {
     defer { connection.close() }
     let objects = try connection.objects()
     guard objects["_kunlog_tablet"] != nil,
-      case let definitionIndex = try connection.hasDefinitionIndex() ? "definition_index" : "0",
+      case let definitionIndex = objects.hasDefinitionIndex ? "definition_index" : "0",
       let row = try connection.rows("SELECT applied_index, generation, \(definitionIndex) FROM _kunlog_tablet").first,
       let index = row[0].integerValue, let generation = row[1].integerValue
     else { return .unfinished }
-    var indexes = try connection.indexes()
-    let refusals = try connection.refusals()
+    var indexes = objects.indexes
+    let refusals = try connection.refusals(among: objects)
     for case .index(let id) in refusals.keys { indexes.insert(id) }
     var summary = TabletSummary(
       indexes: indexes, generation: UInt64(generation), appliedIndex: UInt64(index),
       definitionIndex: UInt64(row[2].integerValue ?? 0), refusals: refusals)
     summary.notesChanges = objects["_kunlog_change"] != nil
-    summary.hasOutdatedOrder = try !connection.outdatedTrees().isEmpty
+    summary.hasOutdatedOrder = try !connection.outdatedTrees(among: objects).isEmpty
     if objects[ConflictTable.name] != nil { summary.conflicts = try ConflictTable(connection).count() }
     return .tablet(summary)
   }
 }
 
 extension TabletConnection {
-  /// The file's tables, indexes and triggers, by name. An index of a constraint has no text.
-  ///
-  /// Most questions about the schema share this statement, because preparing one costs more than running it.
-  func objects() throws(EngineFailure) -> [String: (type: String, text: String)] {
-    try rows("SELECT name, type, sql FROM main.sqlite_schema").reduce(into: [:]) { objects, row in
-      objects[row[0].textValue ?? ""] = (row[1].textValue ?? "", row[2].textValue ?? "")
-    }
-  }
-
   /// Records, within a transaction, that the tablet contains the shard's entries up to the index.
   func setAppliedIndex(_ index: UInt64) throws(EngineFailure) {
     try integer("UPDATE main._kunlog_tablet SET applied_index = ?1", Int64(index))
@@ -89,21 +80,10 @@ extension TabletConnection {
 
   /// Records, within a transaction, which definition the tablet's table has, by `TableDefinition.definitionIndex`.
   package func setDefinitionIndex(_ index: UInt64) throws(EngineFailure) {
-    if try !hasDefinitionIndex() {
+    if try !objects().hasDefinitionIndex {
       try run("ALTER TABLE main._kunlog_tablet ADD COLUMN definition_index INTEGER")
     }
     try integer("UPDATE main._kunlog_tablet SET definition_index = ?1", Int64(index))
-  }
-
-  /// The indexes besides the primary key, except GIN indexes of versions without key tables: those are made again.
-  func indexes() throws(EngineFailure) -> Set<ObjectID> {
-    let indexes = try objects().filter { $1.type == "index" && !$1.text.hasSuffix(TabletSchema.formerEmptyCondition) }
-    return Set(indexes.keys.compactMap { TabletSchema.indexID($0) })
-  }
-
-  /// False in files of versions that could not alter tables.
-  func hasDefinitionIndex() throws(EngineFailure) -> Bool {
-    try objects()["_kunlog_tablet"]?.text.contains("definition_index") == true
   }
 }
 
@@ -137,12 +117,12 @@ extension TabletConnection {
 
   /// Deletes, within a transaction, the refusal of a definition that was dropped.
   func forgetRefusal(of part: TabletPart) throws(EngineFailure) {
-    guard try hasRefusals() else { return }
+    guard try objects()["_kunlog_refusal"] != nil else { return }
     try run("DELETE FROM _kunlog_refusal WHERE part = \(part.number)")
   }
 
-  func refusals() throws(EngineFailure) -> [TabletPart: String] {
-    guard try hasRefusals() else { return [:] }
+  func refusals(among objects: SchemaObjects) throws(EngineFailure) -> [TabletPart: String] {
+    guard objects["_kunlog_refusal"] != nil else { return [:] }
     var refusals: [TabletPart: String] = [:]
     for row in try rows("SELECT part, reason FROM _kunlog_refusal") {
       let number = UInt32(truncatingIfNeeded: row[0].integerValue ?? 0)
@@ -151,8 +131,6 @@ extension TabletConnection {
     }
     return refusals
   }
-
-  private func hasRefusals() throws(EngineFailure) -> Bool { try objects()["_kunlog_refusal"] != nil }
 }
 
 extension TabletPart {

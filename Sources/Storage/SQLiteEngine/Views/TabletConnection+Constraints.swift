@@ -22,7 +22,7 @@ extension TabletConnection {
   /// - Parameter kept: the name of an index that stays unique.
   func dropConstraints(except kept: String?) throws(EngineFailure) {
     let name = TabletSchema.literal(.text(TabletSchema.tableName(tablet)))
-    let table = try rows("SELECT sql FROM main.sqlite_schema WHERE name = \(name)").first?.first?.textValue ?? ""
+    let table = try objects()[TabletSchema.tableName(tablet)]?.text ?? ""
     let version = (try integer("PRAGMA main.schema_version") ?? 0) + 1
     try changeSchema { () throws(EngineFailure) in
       try execute([
