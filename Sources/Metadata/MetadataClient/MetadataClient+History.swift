@@ -117,9 +117,9 @@ extension MetadataClient {
 
   /// Asks the meta nodes one after the other until one has the answer.
   func askEach<Value>(
-    forMilliseconds patience: Int = 5_000, _ ask: @LoopActor (MetadataEndpoint) async throws(MetadataError) -> Value
+    forMilliseconds patience: Int? = nil, _ ask: @LoopActor (MetadataEndpoint) async throws(MetadataError) -> Value
   ) async throws(MetadataError) -> Value {
-    let deadline = Deadline(milliseconds: patience)
+    let deadline = Deadline(milliseconds: patience ?? configuration.historyPatienceMilliseconds)
     while true {
       let first = followed ?? channels.anyone
       var failure = MetadataError.unavailable("no meta node was asked")
@@ -140,7 +140,7 @@ extension MetadataClient {
   }
 
   private func image(
-    _ request: Kunlog_Metadata_V1_ImageAtRequest, _ timeoutMilliseconds: Int, patienceMilliseconds: Int = 5_000
+    _ request: Kunlog_Metadata_V1_ImageAtRequest, _ timeoutMilliseconds: Int, patienceMilliseconds: Int? = nil
   ) async throws(MetadataError) -> (image: Image, isVerified: Bool) {
     var request = request
     request.clusterID = .init(configuration.clusterID?.rawValue ?? [])

@@ -36,6 +36,8 @@ package final class MetadataClient {
     package var clusterID: ClusterID?
     /// How long an append is tried by default.
     package var appendTimeoutMilliseconds = 10_000
+    /// How long a request for history or a proof is repeated while no meta node can serve it.
+    package var historyPatienceMilliseconds = 5_000
     /// The file that keeps the known meta nodes, so that a later start finds the group even if none of the configured
     /// ones belongs to it any more; nil: none.
     package var endpointsFile: String?

@@ -108,8 +108,8 @@ final class MetaCluster {
   func client(of node: Int? = nil) async -> MetadataClient {
     var configuration = MetadataClient.Configuration(
       endpoints: node.map { [endpoints[$0]] } ?? endpoints, principal: "tester", clusterID: MetaCluster.id)
-    // Beside other tests on few cores, a change may take long.
-    configuration.appendTimeoutMilliseconds = 60_000
+    // Beside other tests on few cores, a change or a rebuild of the record tree may take long.
+    (configuration.appendTimeoutMilliseconds, configuration.historyPatienceMilliseconds) = (60_000, 60_000)
     let client = MetadataClient(configuration)
     clients.append(client)
     client.start()
