@@ -84,10 +84,14 @@ package struct QueryExecution {
     case .merge(let fragments, let merge) where !merge.probes.isEmpty:
       return try await mergeByEntries(fragments, merge, scope)
     case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
-    case .local(let inputs, let sql, let values, let lookups):
+    case .local(let inputs, let sql, let values, let lookups, let fallback):
       var query = LocalQuery(reading: self, inputs: inputs, scope: scope)
       if scope.isOfCursor { query.reading.isReadAtOnce = false }
-      return try await query.open(sql, values, lookups: lookups, columnCount: plan.columnCount)
+      if fallback != nil { query.reading.isTrial = true }
+      do { return try await query.open(sql, values, lookups: lookups, columnCount: plan.columnCount) } catch {
+        guard let fallback, case .failed(let cause) = error, cause.errorClass == .data else { throw error }
+        return try await open(fallback, plan, scope)
+      }
     }
   }
 

@@ -115,7 +115,7 @@ private struct ShortPath {
   /// A query without tables, such as those by which pools test their connections.
   private func compute(_ columns: [ResultColumn]) -> ShortAnswer {
     guard let plan = queryPlan,
-      case .local(let inputs, let sql, let unbound, _) = plan.bind(values, reading: .first, route: nil),
+      case .local(let inputs, let sql, let unbound, _, _) = plan.bind(values, reading: .first, route: nil),
       inputs.isEmpty,
       plan.columnCount == columns.count, let bound = runner.expressions.evaluateAtOnce(unbound),
       let rows = session.services.briefExpressions.rows(of: sql, bound, session.moment)

@@ -49,8 +49,8 @@ extension ExplainCommand {
     switch plan.bind(parameters) {
     case .pushdown(let fragment): [fragment]
     case .merge(let all, _): Array(all.prefix(1))
-    case .local(_, _, _, let lookups?) where withLookups: lookups.samples
-    case .local(let inputs, _, _, _): inputs.compactMap { $0.fragments?.first }
+    case .local(_, _, _, let lookups?, _) where withLookups: lookups.samples
+    case .local(let inputs, _, _, _, _): inputs.compactMap { $0.fragments?.first }
     }
   }
 

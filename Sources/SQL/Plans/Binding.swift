@@ -74,7 +74,8 @@ extension QueryPlan {
       guard inputs.count == plan.inputs.count else { return nil }
       return .local(
         inputs, sql: plan.sql, parameters: plan.parameters.map { $0.bound(parameters) },
-        lookups: plan.lookups.flatMap { BoundLookups($0, tablets) })
+        lookups: plan.lookups.flatMap { BoundLookups($0, tablets) },
+        fallback: plan.computesUnreadRows ? distributed.last.flatMap { bind($0, tablets) } : nil)
     }
   }
 

@@ -5,6 +5,8 @@ package struct LocalPlan: Sendable {
   package var parameters: [PlanParameter]
   package var steps = LocalSteps()
   package var lookups: LookupPlan?
+  /// Whether an island may fail for a row that the query does not need. The last of `QueryPlan.distributed` then has no islands.
+  package var computesUnreadRows = false
 
   package init(inputs: [LocalInput], sql: String, parameters: [PlanParameter]) {
     (self.inputs, self.sql, self.parameters) = (inputs, sql, parameters)

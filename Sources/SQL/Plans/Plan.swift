@@ -340,8 +340,9 @@ package enum BoundQuery: Sendable {
   /// The fragment's rows are the result.
   case pushdown(Fragment)
   case merge([Fragment], MergePlan)
-  /// The lookups are tried first.
-  indirect case local([BoundInput], sql: String, parameters: [PlanParameter], lookups: BoundLookups?)
+  /// The lookups are tried first. The fallback takes over if a shard fails for a value.
+  indirect case local(
+    [BoundInput], sql: String, parameters: [PlanParameter], lookups: BoundLookups?, fallback: BoundQuery?)
 }
 
 /// A statement that changes rows.

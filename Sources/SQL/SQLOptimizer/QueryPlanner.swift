@@ -7,6 +7,11 @@ import SQLTypes
 ///
 /// An object, because each closure that uses it would copy all its fields.
 package final class QueryPlanner {
+  /// Without these, each fragment reads one tablet.
+  private static let pushingRules: Set<Rule> = [
+    .pushSubqueries, .splitLimit, .colocateJoins, .groupJoins, .joinSubqueries,
+  ]
+
   private let facts: QueryFacts
   private let rangeTable: RangeTable
   private let parts: QueryParts
@@ -58,6 +63,11 @@ package final class QueryPlanner {
       relations: relations, pushdown: pushdown,
       distributed: isCertain ? [] : try withAndWithoutCopies(relations, isHashed: isHashed),
       columnCount: query.columns.count, rowCounts: rowCounts)
+    // The last plan of a query that locks has no islands anyway.
+    if plan.distributed.contains(where: \.computesUnreadRows), !facts.identifiesRows {
+      let withoutIslands = rules.subtracting(Self.pushingRules).subtracting([.lookUpRows, .splitAggregates])
+      plan.distributed.append(try distributed(by: withoutIslands).plan)
+    }
     plan.estimate = QueryEstimates(shards: shards(rangeTable)).estimate(query)
     if !parts.mayChangeSession { plan.sessionExpressions = relations.flatMap(\.sessionExpressions) }
     if relations.count == 1, !relations[0].searches.isEmpty, let id = parts.tables.first {
@@ -125,7 +135,7 @@ package final class QueryPlanner {
     let isPushedDown = !parts.mustStayLocal && parts.virtuals.isEmpty && areTogether(relations)
     isFallback = isPushedDown && !isHashed
     let rules = isPushedDown || relations.isEmpty ? rules.subtracting([.lookUpRows]) : rules
-    let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins, .groupJoins, .joinSubqueries])
+    let plain = rules.subtracting(Self.pushingRules)
     // Only the subqueries that lock no rows can become islands.
     if facts.identifiesRows {
       let last = plain.subtracting([.splitAggregates, .mergeSubqueries])
@@ -166,6 +176,8 @@ package final class QueryPlanner {
     }
     var local = try localPlan(cut, rewriter, replaying: lookups?.replayedSites ?? [:])
     local.lookups = lookups
+    local.computesUnreadRows =
+      rewriter.hasUnguardedIsland || facts.hasSubqueries && cut.maySkipIsland(rewriter.rangeTable)
     let hasJoins = local.inputs.contains {
       if case .tablets(let placement, _) = $0.source { placement.relations.count > 1 } else { false }
     }
@@ -177,5 +189,33 @@ package final class QueryPlanner {
   {
     try LocalPlanner(cut, rewriter, shards: shards(rewriter.rangeTable), catalogLinks: facts.collector.links)
       .plan(isRepeatable: facts.isRepeatable, replayedSites: sites, hasSteps: !parts.tables.isEmpty && !isFallback)
+  }
+}
+
+extension DistributedPlan {
+  fileprivate var computesUnreadRows: Bool {
+    if case .local(let plan) = self { plan.computesUnreadRows } else { false }
+  }
+}
+
+extension Query {
+  /// Whether an island is in an operand that CASE or COALESCE may skip.
+  fileprivate func maySkipIsland(_ rangeTable: RangeTable) -> Bool {
+    var isFound = false
+    let (all, skipped) = (
+      QueryWalker(rangeTable: rangeTable, entersIslands: false), QueryWalker(rangeTable: rangeTable)
+    )
+    skipped.onRelation = { if rangeTable[$0].isIsland { isFound = true } }
+    all.onExpression = { expression in
+      guard expression.hasSubquery else { return }
+      expression.visit(intoQueries: false) { part in
+        switch part {
+        case .caseWhen, .coalesce: for operand in part.children.dropFirst() { skipped.walk(operand) }
+        default: break
+        }
+      }
+    }
+    all.walk(self)
+    return isFound
   }
 }

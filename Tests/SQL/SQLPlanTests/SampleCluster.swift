@@ -80,7 +80,7 @@ final class SampleCluster {
         rows = Array(rows.prefix(Int(count)))
       }
       return rows.map { Array($0.prefix(merge.visibleColumns)) }
-    case .local(let inputs, let sql, let parameters, _): return try local(inputs, sql, parameters)
+    case .local(let inputs, let sql, let parameters, _, _): return try local(inputs, sql, parameters)
     }
   }
 

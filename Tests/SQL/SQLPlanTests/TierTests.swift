@@ -60,7 +60,7 @@ import Testing
 
   @Test func aggregatesAreComputedAtEachTabletAndCombined() throws {
     guard
-      case .local(let inputs, let sql, _, _) = try bind(
+      case .local(let inputs, let sql, _, _, _) = try bind(
         "SELECT customer, count(*), sum(total) FROM orders WHERE total > 1 GROUP BY customer ORDER BY 2 DESC")
     else {
       Issue.record("not local")
@@ -82,7 +82,7 @@ import Testing
 
   @Test func joinsAcrossShardsReadFilteredColumnsOfEachTable() throws {
     guard
-      case .local(let inputs, let sql, _, _) = try bind(
+      case .local(let inputs, let sql, _, _, _) = try bind(
         "SELECT c.name, i.price FROM customers c JOIN items i ON i.id = c.id WHERE c.region = 'north' AND i.flag")
     else {
       Issue.record("not local")
@@ -105,7 +105,7 @@ import Testing
 
   @Test func aConstantOnOneSideOfAnEqualityPrunesTheOther() throws {
     guard
-      case .local(let inputs, _, _, _) = try bind(
+      case .local(let inputs, _, _, _, _) = try bind(
         "SELECT 1 FROM customers c JOIN orders o ON o.id = c.id::int8 AND o.id = 7"),
       case .fragments(let fragments) = inputs[1].source
     else {
@@ -116,7 +116,7 @@ import Testing
   }
 
   @Test func aQueryWithoutTablesRunsOnTheComputeNode() throws {
-    guard case .local(let inputs, let sql, let parameters, _) = try bind("SELECT 1") else {
+    guard case .local(let inputs, let sql, let parameters, _, _) = try bind("SELECT 1") else {
       Issue.record("not local")
       return
     }
@@ -126,7 +126,7 @@ import Testing
   }
 
   @Test func sequencesAreAdvancedOnTheComputeNode() throws {
-    guard case .local(_, let sql, _, _) = try bind("SELECT nextval('items_id_seq')") else {
+    guard case .local(_, let sql, _, _, _) = try bind("SELECT nextval('items_id_seq')") else {
       Issue.record("not local")
       return
     }

@@ -9,6 +9,8 @@ final class Rewriter {
   let pathPlanner: PathPlanner
   /// Whether `PushSubqueries` or `SplitLimit` has made an island. The planner then adds a plan without them.
   var hasPushedQuery = false
+  /// Whether `SplitAggregates` has moved an expression that can fail before a join or a condition, which may be its guard.
+  var hasUnguardedIsland = false
 
   init(rangeTable: RangeTable, image: Image, rules: Set<Rule>, paths: PathPlanner) {
     (self.rangeTable, self.image, self.rules, pathPlanner) = (rangeTable, image, rules, paths)

@@ -91,9 +91,6 @@ struct SplitAggregates: RewriteRule {
     if !outer.rowOrder.isEmpty, let place = parts.firstIndex(of: FirstRows.marker) {
       parts.append(parts.remove(at: place))
     }
-    // A routine in WHERE often guards an expression that fails for other rows, and the island still has those rows.
-    let computed = keys + parts.flatMap { TypedExpression.aggregate($0).children }
-    guard outer.condition?.callsRoutine != true || computed.allSatisfy(\.unwrapped.children.isEmpty) else { return nil }
     var inner = rows
     (inner.groupBy, inner.hasAggregates) = (keys, !parts.isEmpty)
     inner.targets = keys + parts.map { .aggregate($0.partial) }
@@ -111,6 +108,10 @@ struct SplitAggregates: RewriteRule {
       (query.orderBy, island.orderBy, island.limit) = (order, order, query.limitPlusOffset)
     }
     let (node, columns) = rewriter.addIsland(island)
+    let computed = keys + parts.flatMap { TypedExpression.aggregate($0).children }
+    if outer.condition != nil || query.ownRelations.count > 1, !computed.allSatisfy(\.cannotFail) {
+      rewriter.hasUnguardedIsland = true
+    }
     var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
     replacements.merge(zip(carried, columns.dropFirst(keys.count + parts.count))) { $1 }
     replacements.merge(zip(position, columns.suffix(position.count))) { known, _ in known }

@@ -218,7 +218,7 @@ private final class Builder {
       node.details += relations.compactMap(partitions) + globalIndexes(merge.probes.map(\.source))
       node.children = scans(fragments, relations, plan.estimate)
       return node
-    case .local(let inputs, let sql, _, let lookups):
+    case .local(let inputs, let sql, _, let lookups, _):
       if let lookups, !findings.abandonedLookups.contains(lookups.sql) { return local(lookups, plan) }
       var node = Explanation.Node(
         title: "Local Query  (\(inputs.isEmpty ? "no tables" : "tier 3: on the compute node"))", type: "Local Query",

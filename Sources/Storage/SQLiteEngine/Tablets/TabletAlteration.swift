@@ -48,7 +48,8 @@ struct TabletAlteration {
       try connection.forgetRefusal(of: .index(index))
     }
     // Those that were refused are not in the schema.
-    for case .index(let index) in try connection.refusals(among: connection.objects()).keys where !wanted.contains(index) {
+    for case .index(let index) in try connection.refusals(among: connection.objects()).keys
+    where !wanted.contains(index) {
       try connection.forgetRefusal(of: .index(index))
     }
     // Those of versions without key tables are made again.
