@@ -24,7 +24,7 @@ extension StatementPlans {
     else { return nil }
     let command = PreparedCommand(
       text: sql, tree: entry.tree, columns: entry.columns, analyzed: entry.analyzed,
-      searchPath: session.info.searchPath, literals: values)
+      searchPath: session.plannedSearchPath, literals: values)
     (command.sharedText, command.cacheEntry) = (literals.text, entry)
     return command
   }

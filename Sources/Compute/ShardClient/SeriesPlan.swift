@@ -15,7 +15,8 @@ final class SeriesPlan {
     let rollbackToSavepoint, beforeSavepoint: UInt32
     let replicaPoint: ReplicaPoint?
     let askedTerm: UInt64?
-    let clockQuestion: ClockQuestion?
+    /// At most one. Each comparison would copy an optional.
+    let clockQuestions: [ClockQuestion]
     /// Older storage nodes take them only as a part of the plan.
     let savepoints: [UInt32]
     /// Without its times.
@@ -27,7 +28,7 @@ final class SeriesPlan {
       (isReadOnly, isUnasked, readsNewest) = (request.isReadOnly, request.isUnasked, request.readsNewest)
       (rollbackToSavepoint, beforeSavepoint) = (request.rollbackToSavepoint, request.beforeSavepoint)
       (replicaPoint, askedTerm, self.savepoints) = (request.replicaPoint, request.askedTerm, savepoints)
-      (clockQuestion, givesWay) = (request.clockQuestion, request.givesWay)
+      (clockQuestions, givesWay) = (request.clockQuestion.map { [$0] } ?? [], request.givesWay)
       (lockTimeoutMilliseconds, session) = (request.lockTimeoutMilliseconds, request.session)
       (session.transactionTimeMicroseconds, session.statementTimeMicroseconds) = (0, 0)
     }
@@ -65,7 +66,7 @@ final class SeriesPlan {
     (request.rollbackToSavepoint, request.beforeSavepoint) = (options.rollbackToSavepoint, options.beforeSavepoint)
     (request.isUnasked, request.readsNewest) = (options.isUnasked, options.readsNewest)
     (request.replicaPoint, request.askedTerm) = (options.replicaPoint, options.askedTerm)
-    (request.clockQuestion, request.givesWay) = (options.clockQuestion, options.givesWay)
+    (request.clockQuestion, request.givesWay) = (options.clockQuestions.first, options.givesWay)
     return request
   }
 }

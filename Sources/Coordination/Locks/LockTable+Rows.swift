@@ -67,7 +67,7 @@ extension LockTable {
     }
     var (areNew, journal) = (false, journals.isEmpty ? nil : journals.removeValue(forKey: owner))
     defer { if let journal { journals[owner] = journal } }
-    rows[tablet, default: spareRows.take() ?? TabletRowLocks()].take(wanted, for: owner) { row, former in
+    rows[tablet, default: spareRows.popLast() ?? TabletRowLocks()].take(wanted, for: owner) { row, former in
       journal?.note(row, of: tablet, former: former)
       // Beside a key share lock, others may have changed all but the key.
       if former.map({ $0 < min(row.strength, .share) }) ?? true { areNew = true }

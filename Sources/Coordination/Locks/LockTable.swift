@@ -94,9 +94,10 @@ package struct LockTable: Sendable {
   private var locks: [TabletID: Lock] = [:]
   /// Of the tablets in `locks`, once a row is locked.
   var rows: [TabletID: TabletRowLocks] = [:]
-  /// Empty. They keep the memory of the last released tablet for the next one.
-  private var spareLock: Lock?
-  var spareRows: TabletRowLocks?
+  /// Empty. They keep the memory of released tablets for the next ones.
+  private var spareLocks: [Lock] = []
+  var spareRows: [TabletRowLocks] = []
+  private static let maximumSpares = 16
   /// For owners that have asked for a `mark`: the row locks that they have taken or made stronger since.
   var journals: [Owner: Journal] = [:]
   private(set) var waits: [Ticket: Wait] = [:]
@@ -139,7 +140,7 @@ package struct LockTable: Sendable {
     }
     let blockers = locks[tablet].map { self.blockers(of: mode, owner, $0, ahead: queue[..<place]) } ?? []
     guard !blockers.isEmpty else {
-      locks[tablet, default: spareLock.take() ?? Lock()].hold(mode, owner)
+      locks[tablet, default: spareLocks.popLast() ?? Lock()].hold(mode, owner)
       return .granted
     }
     guard !closesCircle(owner, blockers) else { return .deadlock }
@@ -152,10 +153,13 @@ package struct LockTable: Sendable {
   package mutating func release(_ tablet: TabletID, by owner: Owner) -> [Ticket] {
     guard let place = locks.index(forKey: tablet), locks.values[place].modes[owner] != nil else { return [] }
     if waits.isEmpty, locks.values[place].modes.count == 1 {
-      spareLock = locks.remove(at: place).value
-      spareLock?.removeAll()
-      spareRows = rows.removeValue(forKey: tablet)
-      spareRows?.removeAll()
+      var lock = locks.remove(at: place).value
+      lock.removeAll()
+      if spareLocks.count < Self.maximumSpares { spareLocks.append(lock) }
+      if var held = rows.removeValue(forKey: tablet), spareRows.count < Self.maximumSpares {
+        held.removeAll()
+        spareRows.append(held)
+      }
       return []
     }
     locks.values[place].modes[owner] = nil

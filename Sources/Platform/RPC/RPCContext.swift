@@ -2,8 +2,8 @@ import EventLoop
 import SwiftProtobuf
 import WireFormat
 
-/// What a handler knows about its call.
-package struct RPCContext: Sendable {
+/// What a handler knows about its call. A class, because each request of a stream gets it.
+package final class RPCContext: Sendable {
   let call: ServerCall
   /// The client's metadata.
   package let metadata: RPCMetadata

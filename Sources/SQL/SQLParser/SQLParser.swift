@@ -50,7 +50,8 @@ package enum SQLParser {
 
   /// Refuses the backslashes in strings that the session's settings forbid, or would read in another way.
   package static func checkStrings(in text: String, setting: (String) -> String?) throws(SQLError) {
-    guard text.utf8.contains(UInt8(ascii: "\\")) else { return }
+    var text = text
+    guard text.withUTF8({ $0.contains(UInt8(ascii: "\\")) }) else { return }
     // Old dumps turn the setting off, and write E'…' where it matters.
     if setting("standard_conforming_strings") == "off",
       hasToken(text, where: { $0.hasPrefix("'") && $0.contains("\\") })

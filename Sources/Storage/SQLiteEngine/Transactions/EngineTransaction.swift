@@ -8,6 +8,9 @@ import StorageModel
 /// A transaction at the leader, with its locks and views.
 @LoopActor
 final class EngineTransaction {
+  /// Its collections begin with room for this many tablets, because growing costs more than the room.
+  static let usualTablets = 6
+
   /// A query by itself gets a name only if it has to wait.
   var id: TransactionName
   var options: TransactionOptions
@@ -62,6 +65,7 @@ final class EngineTransaction {
   func view(of tablet: TabletID) -> TabletView {
     if let view = views[tablet] { return view }
     let view = TabletView()
+    if views.isEmpty { views = Dictionary(minimumCapacity: Self.usualTablets) }
     views[tablet] = view
     return view
   }

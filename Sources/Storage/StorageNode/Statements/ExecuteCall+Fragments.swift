@@ -50,6 +50,8 @@ extension ExecuteCall {
 
   /// Runs the fragments that are left, in order.
   func runFragments() -> Wait? {
+    // An element of a constant need not be copied.
+    let fragments = fragments
     while nextFragment < fragments.count {
       guard pendingBytes < Self.messageBytes else {
         return { [self] () async throws(Stop) in if await !flush() { throw .gone } }

@@ -92,7 +92,7 @@ final class ExecuteCall {
   /// - Parameter use: nil outside of a series.
   init(
     service: StorageService, _ decoded: DecodedRequest, _ use: __shared SeriesUse?,
-    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: consuming RPCContext
+    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: RPCContext
   ) {
     self.service = service
     self.writer = writer
