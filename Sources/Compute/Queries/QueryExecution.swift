@@ -89,7 +89,10 @@ package struct QueryExecution {
       if scope.isOfCursor { query.reading.isReadAtOnce = false }
       if fallback != nil { query.reading.isTrial = true }
       do { return try await query.open(sql, values, lookups: lookups, columnCount: plan.columnCount) } catch {
-        guard let fallback, case .failed(let cause) = error, cause.errorClass == .data else { throw error }
+        // The checks of domains are constraints.
+        guard let fallback, case .failed(let cause) = error, [.data, .constraint].contains(cause.errorClass) else {
+          throw error
+        }
         return try await open(fallback, plan, scope)
       }
     }

@@ -46,6 +46,11 @@ SELECT val::int % 3, count(*) FROM answer WHERE is_number(field_id) GROUP BY 1;
 --> 0 | 667
 --> 1 | 667
 --> 2 | 666
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+--> CREATE DOMAIN
+SELECT sum(share::positive) FROM answer WHERE is_number(field_id);
+--> [sum int8]
+--> 2000
 -- A row that is read still fails.
 SELECT id, CASE WHEN kind = 'text' THEN (SELECT sum(val::int) FROM answer WHERE field_id = f.id) END FROM field f;
 --> ERROR 22P02: invalid input syntax for type integer: "n/a"
