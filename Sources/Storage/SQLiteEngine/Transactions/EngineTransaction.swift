@@ -9,7 +9,7 @@ import StorageModel
 @LoopActor
 final class EngineTransaction {
   /// Its collections begin with room for this many tablets, because growing costs more than the room.
-  static let usualTablets = 6
+  private static let usualTablets = 6
 
   /// A query by itself gets a name only if it has to wait.
   var id: TransactionName
@@ -61,6 +61,11 @@ final class EngineTransaction {
   var running: TabletConnection?
   private var isEntered = false
   private var leaveWaiters: [UnsafeContinuation<Void, Never>] = []
+
+  func noteLock(on tablet: TabletID) {
+    if locked.isEmpty { locked = Set(minimumCapacity: Self.usualTablets) }
+    locked.insert(tablet)
+  }
 
   func view(of tablet: TabletID) -> TabletView {
     if let view = views[tablet] { return view }

@@ -206,8 +206,7 @@ extension SQLiteEngine {
     guard transaction.doom == nil, !transaction.isInterrupted,
       tabletLocks.tryTablet(tablet, mode, for: .transaction(transaction.id))
     else { return false }
-    if transaction.locked.isEmpty { transaction.locked = Set(minimumCapacity: EngineTransaction.usualTablets) }
-    transaction.locked.insert(tablet)
+    transaction.noteLock(on: tablet)
     return true
   }
 
