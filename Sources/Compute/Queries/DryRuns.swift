@@ -51,7 +51,7 @@ struct DryRuns {
           }
         }
       } catch {
-        guard case .failed(let cause) = error, [.data, .constraint].contains(cause.errorClass) else { throw error }
+        guard error.isAboutValue else { throw error }
         return false
       }
       rounds.use { $0.endRound() }

@@ -89,10 +89,7 @@ package struct QueryExecution {
       if scope.isOfCursor { query.reading.isReadAtOnce = false }
       if fallback != nil { query.reading.isTrial = true }
       do { return try await query.open(sql, values, lookups: lookups, columnCount: plan.columnCount) } catch {
-        // The checks of domains are constraints.
-        guard let fallback, case .failed(let cause) = error, [.data, .constraint].contains(cause.errorClass) else {
-          throw error
-        }
+        guard let fallback, error.isAboutValue else { throw error }
         return try await open(fallback, plan, scope)
       }
     }
@@ -213,10 +210,11 @@ package struct QueryExecution {
     reader.request.readAt != nil && session.transaction?.snapshot == nil && shared == nil
   }
 
-  /// The transaction goes on after a failed try, so all requests of the try must have ended.
+  /// The transaction goes on after a failed try, so its requests must have ended.
   func awaitTrial(_ readers: [ShardReader]) async {
-    for reader in readers where isTrial || !engine.writer.waitsForLocks || engine.writer.givesWay {
-      if case .staleRoute? = await reader.readAhead() { session.transaction?.refused(reader.request) }
+    guard isTrial || !engine.writer.waitsForLocks || engine.writer.givesWay else { return }
+    for reader in readers where !reader.request.transactionID.isEmpty {
+      if case .staleRoute? = await reader.skipAnswers() { session.transaction?.refused(reader.request) }
     }
   }
 

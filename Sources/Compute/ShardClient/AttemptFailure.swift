@@ -15,6 +15,11 @@ package enum AttemptFailure: Error {
     self = error as? AttemptFailure ?? .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
   }
 
+  /// Whether an expression has failed for a row's values, which another plan may never read. Checks of domains are constraints.
+  package var isAboutValue: Bool {
+    if case .failed(let error) = self { [.data, .constraint].contains(error.errorClass) } else { false }
+  }
+
   /// For a caller that makes no further attempt.
   package var sqlError: SQLError { if case .failed(let error) = self { error } else { .movedMidway } }
 }

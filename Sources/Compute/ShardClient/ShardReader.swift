@@ -81,6 +81,13 @@ package final class ShardReader: StatementResource {
     return pendingFailure
   }
 
+  /// The same, but drops the answers.
+  package func skipAnswers() async -> ShardFailure? {
+    pending = []
+    do { while !isOver, try await take() != nil {} } catch { pendingFailure = error }
+    return pendingFailure
+  }
+
   /// After `readAhead`: whether the shard has prepared the transaction.
   package var isPrepared: Bool { pending.last == .prepared }
 

@@ -160,7 +160,7 @@ extension SQLiteEngine {
     for changeset in changesets.sorted(by: { $0.tabletID < $1.tabletID })
     where tablets[changeset.tabletID]?.isLost != true {
       await adopt(changeset, .transaction(id))
-      transaction.locked.insert(changeset.tabletID)
+      transaction.noteLock(on: changeset.tabletID)
     }
   }
 

@@ -251,7 +251,7 @@ extension SQLiteEngine {
     } catch {
       throw EngineFailure(error: error, tabletID: tablet)
     }
-    transaction.locked.insert(tablet)
+    transaction.noteLock(on: tablet)
     guard let stop = transaction.stop else { return }
     unlockIfUnused(tablet, transaction)
     throw EngineFailure(error: stop)
