@@ -1,5 +1,4 @@
 import Metadata
-import MetadataDecisions
 import TableLocking
 
 /// The table locks that DDL takes.
@@ -11,7 +10,7 @@ package struct DefinitionLocks {
   /// The table locks that commands need. They follow from the commands' events, so they include what CASCADE reaches.
   package func locks(for commands: [Command], by principal: String) -> [TableLock] {
     // The log will say why it refuses them.
-    guard case .success(let events) = decide(AppendRequest(principal: principal, commands: commands), image) else {
+    guard case .success(let events) = image.decision(on: commands, by: principal) else {
       return []
     }
     return events.flatMap(locks)

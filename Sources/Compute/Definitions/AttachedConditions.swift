@@ -10,10 +10,10 @@ struct AttachedConditions {
 
   /// The attachments with conditions that belong to changed objects or use them, as they were before.
   func attachments(using isChanged: (ObjectID) -> Bool) -> [Attachment] {
-    before.image.attachments.values.joined().filter {
-      $0.rule == nil && !$0.conditions.isEmpty && ([$0.parentID] + $0.dependencies).contains(where: isChanged)
-        && current($0) != nil
-    }.sorted { $0.id < $1.id }
+    before.image.attachments {
+      isChanged($0.parentID) || !$0.dependencies.isEmpty && $0.dependencies.contains(where: isChanged)
+    }
+    .filter { $0.rule == nil && !$0.conditions.isEmpty && current($0) != nil }
   }
 
   func current(_ old: Attachment) -> Attachment? { after.image.attachments[old.parentID]?.first { $0.id == old.id } }

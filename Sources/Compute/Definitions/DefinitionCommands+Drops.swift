@@ -82,7 +82,7 @@ extension DefinitionCommands {
   private func droppingDefaults(without ids: [ObjectID], _ statement: DropStatement) throws(SQLError) -> [Command] {
     let sequences = Set(
       ids.filter { session.image.sequences[$0] != nil }
-        + session.image.sequences.values.filter { $0.ownerTableID.map(ids.contains) == true }.map(\.id))
+        + ids.flatMap(session.image.sequences(ownedBy:)).map(\.id))
     guard !sequences.isEmpty else { return [] }
     let users = session.state.planner().defaults(calling: sequences).filter { !ids.contains($0.table.id) }
     if statement.isCascade || users.isEmpty {

@@ -1,3 +1,4 @@
+import CatalogWrites
 import EventLoop
 import Execution
 import Metadata

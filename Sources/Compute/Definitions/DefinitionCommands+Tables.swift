@@ -1,3 +1,4 @@
+import CatalogWrites
 import EventLoop
 import Execution
 import Metadata
@@ -85,8 +86,7 @@ extension DefinitionCommands {
   private func checkRows(of standard: TableDefinition, besides partition: TableDraft) async throws(SQLError) {
     let image = session.image
     guard
-      case .success(let events) = decide(
-        AppendRequest(principal: session.user, commands: [.createTable(partition)]), image),
+      case .success(let events) = image.decision(on: [.createTable(partition)], by: session.user),
       let id = events.createdTable
     else { return }
     var after = image

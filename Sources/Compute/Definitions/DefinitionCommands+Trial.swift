@@ -1,7 +1,7 @@
+import CatalogWrites
 import EventLoop
 import Execution
 import Metadata
-import MetadataDecisions
 import SQLPlanner
 import SQLTree
 import SQLTypes
@@ -43,7 +43,7 @@ extension DefinitionCommands {
   /// The statements that make a tablet of each table that the commands define or index. Empty if the log will refuse
   /// the commands; its error is the better one.
   private func trials(_ commands: [Command]) -> [[String]] {
-    guard case .success(let events) = decide(AppendRequest(principal: session.user, commands: commands), session.image)
+    guard case .success(let events) = session.image.decision(on: commands, by: session.user)
     else {
       return []
     }

@@ -1,5 +1,5 @@
+import CatalogWrites
 import Metadata
-import MetadataDecisions
 import SQLPlanner
 import SQLTypes
 
@@ -10,15 +10,14 @@ struct DroppedObjects {
   private let before: Planner
   private var after: Image
   private var ids: Set<ObjectID> = []
-  /// The first word of each name. Casts and operators have nil: any text may use them.
-  private var words: Set<Substring?> = []
+  private var words = NameWords()
 
   /// nil if the commands drop nothing, or if the log is going to refuse them.
   init?(by commands: [Command], of principal: String, _ before: Planner) {
     var image = before.image
     // An open transaction may end before the log decides, so a conflict with it must not skip the check.
     for id in before.image.transactions.definitions.keys { image.transactions.definitions[id] = nil }
-    guard case .success(let events) = decide(AppendRequest(principal: principal, commands: commands), image),
+    guard case .success(let events) = image.decision(on: commands, by: principal),
       case let dropped = events.compactMap(\.droppedObject), !dropped.isEmpty
     else { return nil }
     (self.before, after) = (before, image)
@@ -28,8 +27,8 @@ struct DroppedObjects {
       if let old = image.relation(id), after.relation(named: old.name, in: old.schemaID) != nil { continue }
       guard let name = kindAndName(of: id)?.name else { continue }
       ids.insert(id)
-      words.insert(image.functions[id]?.kind == "cast" ? nil : Self.words(of: name).first)
-      if image.types[id] != nil { words.insert(Self.words(of: "_" + name).first) }
+      words.add(image.functions[id]?.kind == "cast" ? nil : name)
+      if image.types[id] != nil { words.add("_" + name) }
     }
   }
 
@@ -40,14 +39,14 @@ struct DroppedObjects {
   }
 
   var firstExpression: (user: ExpressionUser, needed: ObjectID)? {
-    for user in ExpressionUser.all(in: after, where: mayBeNamed) {
+    for user in ExpressionUser.all(in: after, where: words.occur) {
       if let id = user.references(before)?.namedObjects.intersection(ids).min() { return (user, id) }
     }
-    for attachment in after.allAttachments {
+    for attachment in after.attachments(where: { $0.rule != nil }) {
       guard let rule = attachment.rule, let table = after.asTable(attachment.parentID),
         after.schemas[table.schemaID] != nil
       else { continue }
-      for text in rule.arguments where mayBeNamed(in: text) {
+      for text in rule.arguments where words.occur(in: text) {
         let named = before.constants(inRuleStatement: text, on: table, rows: rule.kind.rowNames)
         guard let id = named.intersection(ids).min() else { continue }
         return (ExpressionUser(part: .attachment(attachment), table: table, text: text), id)
@@ -57,28 +56,14 @@ struct DroppedObjects {
   }
 
   var firstViewOrFunction: (user: ObjectID, needed: ObjectID)? {
-    for view in after.viewsOfBothKinds where after.schemas[view.schemaID] != nil && mayBeNamed(in: view.query) {
+    for view in after.viewsOfBothKinds where after.schemas[view.schemaID] != nil && words.occur(in: view.query) {
       if let id = before.references(of: view)?.namedObjects.intersection(ids).min() { return (view.id, id) }
     }
     let bound = after.functions.values.filter { $0.isBound && after.schemas[$0.schemaID] != nil }
-    for function in bound.filter({ mayBeNamed(in: $0.body) }).sorted(by: { $0.id < $1.id }) {
+    for function in bound.filter({ words.occur(in: $0.body) }).sorted(by: { $0.id < $1.id }) {
       if let id = (try? StoredBody(function, before))?.objects.intersection(ids).min() { return (function.id, id) }
     }
     return nil
-  }
-
-  /// Few texts contain one of the names; the others need no parsing.
-  private func mayBeNamed(in text: String) -> Bool {
-    words.contains(nil) || Self.words(of: text).contains { words.contains($0) }
-  }
-
-  private static func words(of text: String) -> [Substring] {
-    text.utf8.split { byte in
-      switch Unicode.Scalar(byte) {
-      case "a"..."z", "A"..."Z", "0"..."9", "_": false
-      default: byte < 0x80
-      }
-    }.map { Substring($0) }
   }
 
   private func kindAndName(of id: ObjectID) -> (kind: String, name: String)? {

@@ -52,15 +52,7 @@ struct ExpressionUser {
         all.append(ExpressionUser(part: part, table: table, text: text))
       }
     }
-    // Every DROP comes here, so tables without a wanted text are skipped early.
-    let indexed = Set(image.indexes.values.lazy.filter(\.hasExpressions).map(\.tableID))
-    let roots = image.tables.values.filter { table in
-      guard table.partition == nil else { return false }
-      return table.partitioning != nil || indexed.contains(table.id)
-        || table.checks.contains { isWanted($0.expression) }
-        || table.columns.contains { $0.defaultExpression.map(isWanted) == true }
-    }.map(\.id).sorted()
-    for table in roots.flatMap({ image.family(of: $0) }) {
+    for table in image.rootTables(withExpression: isWanted).flatMap({ image.family(of: $0) }) {
       add(.partitionKey, table, table.partitioning?.expressions.map(\.expression) ?? [])
       for column in table.columns { add(.column(column), table, [column.defaultExpression]) }
       for check in table.checks { add(.check(check.name), table, [check.expression]) }
@@ -86,15 +78,11 @@ struct ExpressionUser {
         add(.argumentDefault(place), table, [argument.defaultExpression])
       }
     }
-    for attachment in image.allAttachments where !attachment.conditions.isEmpty {
+    for attachment in image.attachments(where: { $0.property == nil && !$0.conditions.isEmpty }) {
       if let table = image.asTable(attachment.parentID) { add(.attachment(attachment), table, attachment.conditions) }
     }
     return all
   }
-}
-
-extension IndexDefinition {
-  fileprivate var hasExpressions: Bool { options.condition != nil || parts.contains { $0.expression != nil } }
 }
 
 extension Planner {

@@ -1,3 +1,4 @@
+import CatalogWrites
 import EventLoop
 import Execution
 import Metadata
@@ -53,7 +54,7 @@ struct OwnedObjects {
   }
 
   private var statistics: [Attachment] {
-    image.allAttachments.filter {
+    image.attachments {
       $0.statisticsObject.map { roles.contains($0.ownerID) && image.schemas[$0.schemaID] != nil } == true
     }
   }
@@ -78,7 +79,7 @@ struct OwnedObjects {
     for id in ids.filter({ image.relation($0) != nil }) + ids where rest.privilegeTarget(id) != nil && !isKept(id) {
       try take(DropCommands.removal(of: id, in: image))
     }
-    let lost = Set(ids).union(image.sequences.values.filter { $0.ownerTableID.map(ids.contains) == true }.map(\.id))
+    let lost = Set(ids).union(ids.flatMap(image.sequences(ownedBy:)).map(\.id))
     if !isCascade, let other = firstHarmed(before, rest, sparing: lost) {
       throw SQLError(
         .dependentObjectsStillExist, "cannot drop desired object(s) because other objects depend on them",

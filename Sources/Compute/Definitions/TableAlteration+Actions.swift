@@ -178,8 +178,7 @@ extension TableAlteration {
       }
     }
     if let position {
-      let sequences = Set(
-        after.sequences.values.filter { $0.ownerTableID == id && $0.ownerColumn == position }.map(\.id))
+      let sequences = Set(after.sequences(ownedBy: id).filter { $0.ownerColumn == position }.map(\.id))
       let users =
         sequences.isEmpty ? [] : planner.defaults(calling: sequences).filter { $0.column != name || $0.table.id != id }
       if let user = users.first {

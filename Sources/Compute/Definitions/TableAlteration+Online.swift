@@ -1,7 +1,7 @@
+import CatalogWrites
 import EventLoop
 import Execution
 import Metadata
-import MetadataDecisions
 import Planning
 import SQLParser
 import SQLPlanner
@@ -135,7 +135,7 @@ extension DefinitionCommands {
   ) async throws(SQLError) {
     let (command, relation) = (Command.createIndex(draft), draft.name ?? table.name)
     guard !session.state.isInBlock,
-      case .success(let events) = decide(AppendRequest(principal: session.user, commands: [command]), session.image)
+      case .success(let events) = session.image.decision(on: [command], by: session.user)
     else {
       try await appendTried([command], relation: relation)
       return

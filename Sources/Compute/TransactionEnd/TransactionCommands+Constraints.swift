@@ -62,7 +62,7 @@ extension TransactionCommands {
     for schema in try session.catalog.searchedSchemas(for: name) {
       let tables = Set(image.tableOfForeignKey.values).sorted().compactMap { image.tables[$0] }
       let found = tables.filter { $0.schemaID == schema.id }.flatMap(\.foreignKeys).filter { $0.name == name.name }
-      let triggers = image.allAttachments.filter {
+      let triggers = image.attachments {
         $0.name == name.name && $0.trigger?.isConstraint == true && image.tables[$0.parentID]?.schemaID == schema.id
       }
       var keys: [(id: ObjectID, isDeferrable: Bool)] = []

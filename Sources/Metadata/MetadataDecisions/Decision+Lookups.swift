@@ -75,8 +75,7 @@ extension Decision {
 
   /// It looks at all sequences, so ask once for all tables.
   func ownedSequences(of tables: [ObjectID]) -> [SequenceDefinition] {
-    let owners = Set(tables)
-    return image.sequences.values.filter { $0.ownerTableID.map(owners.contains) == true }.sorted { $0.id < $1.id }
+    Set(tables).flatMap(image.sequences(ownedBy:)).sorted { $0.id < $1.id }
   }
 
   // Columns.

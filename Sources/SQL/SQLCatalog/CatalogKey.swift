@@ -10,6 +10,8 @@ package enum CatalogKey: Sendable {
   case referenced
   /// By the name of the relation that they describe, or of its table.
   case name
+  /// By the name of the schema of that relation.
+  case schema
   /// By comparisons that a meta node answers from its index.
   case history
 
@@ -20,7 +22,8 @@ package enum CatalogKey: Sendable {
     "pg_constraint": ["conrelid": .table, "confrelid": .referenced], "pg_type": ["oid": .relation, "typname": .name],
     "pg_sequence": ["seqrelid": .relation],
     "pg_partitioned_table": ["partrelid": .relation], "pg_rewrite": ["ev_class": .relation],
-    "pg_inherits": ["inhrelid": .relation], "tables": ["table_name": .name], "columns": ["table_name": .name],
+    "pg_inherits": ["inhrelid": .relation], "tables": ["table_name": .name, "table_schema": .schema],
+    "columns": ["table_name": .name, "table_schema": .schema],
     "key_column_usage": ["table_name": .name], "table_constraints": ["table_name": .name],
     "pg_proc": ["oid": .relation],
   ]

@@ -19,13 +19,13 @@ struct CatalogKeys {
         let comparisons = (predicates[id] ?? []).compactMap { Self.comparison($0, id, relation, rangeTable) }
         keys[id] = VirtualKey(key: .history, source: .comparisons(comparisons))
       }
-      for condition in predicates[id] ?? [] where keys[id] == nil {
+      // Any other key finds fewer rows than a schema.
+      for condition in predicates[id] ?? [] where keys[id] == nil || keys[id]?.key == .schema {
         guard let (column, source) = Self.source(condition, id), let key = key(id, column) else { continue }
         // A pattern finds names only.
         if case .pattern = source, key != .name { continue }
         if case .like = source, key != .name { continue }
-        keys[id] = VirtualKey(key: key, source: source)
-        order.append(id)
+        if keys.updateValue(VirtualKey(key: key, source: source), forKey: id) == nil { order.append(id) }
       }
     }
     // These have few rows or none, so they are read whole, and first.
@@ -42,7 +42,7 @@ struct CatalogKeys {
       isGrowing = false
       for link in links
       where !order.contains(link.relation) && order.contains(link.source) && relations.contains(link.relation) {
-        guard let key = key(link.relation, link.column), key != .name else { continue }
+        guard let key = key(link.relation, link.column), key != .name, key != .schema else { continue }
         keys[link.relation] = VirtualKey(key: key, source: .input(link.source, column: link.sourceColumn))
         order.append(link.relation)
         isGrowing = true

@@ -21,6 +21,9 @@ extension CatalogView {
         guard value.integerValue != 0 else { return self }
         if let id { ids.formUnion(image.referencingTables[id] ?? []) }
       case .history: break
+      case .schema:
+        guard let found = value.textValue.flatMap(relations(inSchema:)) else { return self }
+        ids.formUnion(found)
       case .name: if let name = value.textValue { ids.formUnion(relations(named: name)) }
       }
     }
@@ -55,6 +58,16 @@ extension CatalogView {
       }
       return values
     }
+  }
+
+  /// nil unless it is a schema of users. MySQL's catalog compares names without their case.
+  private func relations(inSchema name: String) -> [ObjectID]? {
+    let wanted = name.lowercased()
+    guard image.schemaNames[name] != nil, !SystemRelations.relations.contains(where: { $0.schema == wanted }) else {
+      return nil
+    }
+    let schemas = Set(image.schemas.values.filter { $0.name.lowercased() == wanted }.map(\.id))
+    return image.relationNames.compactMap { schemas.contains($0.key.schemaID) ? $0.value : nil }
   }
 
   private func relations(named name: String) -> [ObjectID] {

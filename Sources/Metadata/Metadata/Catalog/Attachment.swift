@@ -179,6 +179,12 @@ extension Image {
   }
 
   /// By id.
-  package var allAttachments: [Attachment] { attachments.values.flatMap { $0 }.sorted { $0.id < $1.id } }
+  package var allAttachments: [Attachment] { attachments { _ in true } }
 
+  /// By id.
+  package func attachments(where isWanted: (Attachment) -> Bool) -> [Attachment] {
+    var found: [Attachment] = []
+    for (_, list) in attachments { for attachment in list where isWanted(attachment) { found.append(attachment) } }
+    return found.sorted { $0.id < $1.id }
+  }
 }

@@ -212,6 +212,11 @@ extension Image {
     _modify { yield &objects.value.relations.indexesOfTable }
   }
 
+  /// The sequences that a table's columns own, ascending.
+  package func sequences(ownedBy table: ObjectID) -> [SequenceDefinition] {
+    (objects.box.value.relations.sequencesOfTable[table] ?? []).compactMap { sequences[$0] }
+  }
+
   /// Tables with foreign keys that refer to a table, ascending.
   package var referencingTables: PersistentMap<ObjectID, [ObjectID]> { objects.box.value.relations.referencingTables }
   /// The table that declares a foreign key, by the key's id.

@@ -7,6 +7,7 @@ struct RelationTable: ImagePart {
   var relationNames: PersistentMap<RelationKey, ObjectID> = [:]
   var partitionsOfTable: PersistentMap<ObjectID, [ObjectID]> = [:]
   var indexesOfTable: PersistentMap<ObjectID, [ObjectID]> = [:]
+  var sequencesOfTable: PersistentMap<ObjectID, [ObjectID]> = [:]
   var tablesOfGroup: PersistentMap<String, [ObjectID]> = [:]
   var referencingTables: PersistentMap<ObjectID, [ObjectID]> = [:]
   var tableOfForeignKey: PersistentMap<ObjectID, ObjectID> = [:]
@@ -109,7 +110,9 @@ struct RelationTable: ImagePart {
   }
 
   mutating func put(_ sequence: SequenceDefinition) -> AppliedChange {
-    if let old = sequences[sequence.id] { unname(old.id, old.name, in: old.schemaID) }
+    let old = sequences[sequence.id]
+    if let old { unname(old.id, old.name, in: old.schemaID) }
+    sequencesOfTable.move(sequence.id, from: old?.ownerTableID, to: sequence.ownerTableID)
     sequences[sequence.id] = sequence
     return name(sequence.id, sequence.name, in: sequence.schemaID)
   }
@@ -117,6 +120,7 @@ struct RelationTable: ImagePart {
   mutating func dropSequence(_ id: ObjectID) -> AppliedChange {
     guard let sequence = sequences[id] else { return .nothing }
     sequences[id] = nil
+    sequencesOfTable.move(id, from: sequence.ownerTableID, to: nil)
     unname(id, sequence.name, in: sequence.schemaID)
     return .dropped(id)
   }

@@ -59,7 +59,7 @@ package struct Publications: Sendable {
 
   /// What names the publication's tables and schemas, by id.
   package func members(of publication: Attachment) -> [Attachment] {
-    image.allAttachments.filter { $0.membership != nil && $0.dependencies == [publication.id] }
+    image.attachments { $0.membership != nil && $0.dependencies == [publication.id] }
   }
 
   /// Whether it is a permanent table of the database.

@@ -135,7 +135,7 @@ extension Image {
   package func tableDetails(_ reference: ObjectReference) -> TableDetails? {
     guard let table = table(reference) else { return nil }
     let describer = Describer(self)
-    let owned = sequences.values.filter { $0.ownerTableID == table.id }.sorted { $0.id < $1.id }
+    let owned = sequences(ownedBy: table.id)
     return TableDetails(
       table: describer.describe(.table(table)), indexes: indexes(of: table.id).map { describer.describe(.index($0)) },
       sequences: owned.map { describer.describe(.sequence($0)) },

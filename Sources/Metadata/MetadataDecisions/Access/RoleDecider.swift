@@ -63,7 +63,7 @@ struct RoleDecider {
     }
     let owned =
       ownedObjects(id).map { "owner of \($0)" } + PrivilegeDecider(decision).grantedObjects(id)
-      + decision.image.allAttachments.filter { $0.dependencies.contains(id) }.map {
+      + decision.image.attachments { $0.dependencies.contains(id) }.map {
         "\($0.statisticsObject == nil ? "target" : "owner") of \(decision.description($0))"
       }
     guard owned.isEmpty else {

@@ -34,7 +34,7 @@ extension ClusterDecider {
     if storesOIDs { decision.emit(.settingChanged(name: "sql.former_oids", value: "on")) }
     let keys = image.indexes.values.filter { $0.isUnique && image.keyTypes(of: $0).contains(where: \.hasSpellings) }
     list(keys.map(\.id), in: "sql.former_keys")
-    list(image.allAttachments.filter { $0.rule != nil }.map(\.id), in: "sql.former_rules")
+    list(image.attachments { $0.rule != nil }.map(\.id), in: "sql.former_rules")
     // Their stored lexemes have all letters in lower case: see `LetterRules`.
     list(databasesWithASCIILetters, in: "sql.former_searches")
     if storesLatin1 { decision.emit(.settingChanged(name: "sql.former_latin1", value: "on")) }

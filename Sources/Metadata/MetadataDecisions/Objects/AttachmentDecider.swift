@@ -108,7 +108,7 @@ struct AttachmentDecider {
     }.sorted {
       $0.id < $1.id
     }
-    let attachments = decision.image.allAttachments.filter {
+    let attachments = decision.image.attachments {
       !ids.contains($0.parentID) && !ids.isDisjoint(with: $0.dependencies)
     }
     let called = ids.filter { decision.image.functions[$0] != nil }

@@ -77,8 +77,6 @@ struct DropDecider {
   // What goes together.
 
   private struct Removal {
-    /// The ids of all sequences, by the table that owns them.
-    let owned: [ObjectID?: [ObjectID]]
     var tables: [ObjectID] = []
     var sequences: [ObjectID] = []
     var views: [ObjectID] = []
@@ -92,10 +90,7 @@ struct DropDecider {
   }
 
   func drop(_ ids: [ObjectID], _ isCascade: Bool) throws(Rejection) {
-    var removal = Removal(
-      owned: Dictionary(grouping: decision.image.sequences.values, by: \.ownerTableID).mapValues {
-        $0.map(\.id).sorted()
-      })
+    var removal = Removal()
     for id in ids { add(id, to: &removal) }
     try addDependents(to: &removal, targets: ids)
     if !isCascade, !removal.reasons.isEmpty {
@@ -117,7 +112,7 @@ struct DropDecider {
     if decision.image.tables[id] != nil {
       removal.tables.append(id)
       for index in decision.image.indexesOfTable[id] ?? [] { removal.members.insert(index) }
-      for sequence in removal.owned[id] ?? [] { add(sequence, to: &removal) }
+      for sequence in decision.image.sequences(ownedBy: id) { add(sequence.id, to: &removal) }
       for partition in decision.image.partitionsOfTable[id] ?? [] { add(partition, to: &removal) }
     } else if decision.image.sequences[id] != nil {
       removal.sequences.append(id)

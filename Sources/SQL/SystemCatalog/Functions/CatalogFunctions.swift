@@ -142,7 +142,7 @@ package enum CatalogFunctions {
       guard let definition = view.image.tables[id], let number = definition.columnNumber(column) else {
         throw SQLError.missingColumn(column, of: table)
       }
-      let owned = view.image.sequences.values.filter { $0.ownerTableID == id && $0.ownerColumn == number }.map(\.id)
+      let owned = view.image.sequences(ownedBy: id).filter { $0.ownerColumn == number }.map(\.id)
       let sequence = owned.first { $0 == definition.columns[number - 1].sequenceID } ?? owned.min()
       return text(
         sequence.flatMap { view.names.relationName($0.rawValue) }.map {

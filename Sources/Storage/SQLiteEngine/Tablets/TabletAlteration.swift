@@ -27,7 +27,7 @@ struct TabletAlteration {
   let indexes: [IndexDefinition]
 
   private static let formerTable = "_kunlog_former"
-  /// A table that is created as a trial first, because a text that SQLite cannot parse would damage the schema.
+  /// No tablet has this id.
   private static let trial = TabletID(rawValue: 0)
 
   private var name: String { "main.\(TabletSchema.quoted(TabletSchema.tableName(id)))" }
@@ -45,11 +45,10 @@ struct TabletAlteration {
     let wanted = Set(secondary.map(\.id))
     for index in former.indexes.subtracting(wanted).sorted() {
       try connection.dropIndex(index)
-      try connection.forgetRefusal(of: .index(index))
     }
     // Those that were refused are not in the schema.
-    for case .index(let index) in try connection.refusals(among: connection.objects()).keys
-    where !wanted.contains(index) {
+    let formerRefusals = try connection.refusals(among: connection.objects())
+    for case .index(let index) in formerRefusals.keys where !wanted.contains(index) {
       try connection.forgetRefusal(of: .index(index))
     }
     // Those of versions without key tables are made again.
@@ -77,12 +76,15 @@ struct TabletAlteration {
     }
     statements += trees.map(\.creation)
     var refusals: [TabletPart: String] = [:]
-    if let refusal = try connection.attempt(trialStatements + statements + [TabletSchema.trialStatement(id)]) {
+    // A text that SQLite cannot parse would damage the schema, so it is prepared first.
+    var refusal = try connection.refusal(of: TabletSchema.tableStatement(Self.trial, table, indexes: indexes))
+    if refusal == nil { refusal = try connection.attempt(statements + [TabletSchema.trialStatement(id)]) }
+    if let refusal {
       refusals[.table] = refusal.error.message
       try connection.note(refusal.error.message, .table)
       return (.rewritesRows, refusals)
     }
-    try connection.forgetRefusal(of: .table)
+    if formerRefusals[.table] != nil { try connection.forgetRefusal(of: .table) }
     let added = secondary.filter { isRewritten || !former.indexes.contains($0.id) }
     for index in added { refusals[.index(index.id)] = try TabletFile.createIndex(connection, id, table, index) }
     // An older snapshot would find no rows by a new index value.
@@ -90,19 +92,12 @@ struct TabletAlteration {
     return (isRewritten || gainsValues ? .rewritesRows : SchemaEffect(adding: added), refusals)
   }
 
-  private var trialStatements: [String] {
-    [
-      TabletSchema.tableStatement(Self.trial, table, indexes: indexes),
-      "DROP TABLE \(TabletSchema.quoted(TabletSchema.tableName(Self.trial)))",
-    ]
-  }
-
   // MARK: The text alone
 
   private func relabel(_ trees: [TabletSchema.Tree], _ layout: TabletSchema.Layout, _ connection: TabletConnection)
     throws(EngineFailure) -> [String]
   {
-    // Leave room: the trial that runs before increments the schema version too.
+    // Leave room: the triggers that are dropped before increment the schema version too.
     let version = (try connection.integer("PRAGMA main.schema_version") ?? 0) + 16
     var statements = ["PRAGMA writable_schema = ON"]
     let text = TabletSchema.tableStatement(id, table, indexes: indexes, layout)
