@@ -5,6 +5,7 @@ import SQLAnalysis
 import SQLTree
 import SQLTypes
 import SessionCore
+import SessionModel
 import ShardClient
 import WriteRequests
 import Writes
@@ -73,9 +74,42 @@ package struct PipelinedWrites {
     } catch { throw error.sqlError }
   }
 
-  private func write(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(AttemptFailure) -> WriteOutcome {
+  /// Runs them and the query in one request, and returns the query's rows. nil: nothing has happened.
+  ///
+  /// The writes do not wait for locks, because the query would then have to see all that was committed meanwhile.
+  package func run(_ runs: [[StoredValue]], before query: FollowingQuery, _ scope: StatementScope)
+    async throws(SQLError) -> StatementResult?
+  {
+    guard plan.checks == nil else { return nil }
+    runner.transactions.beginStatement(isLast: false)
+    let written: WriteOutcome?
+    do {
+      written = try await runner.transactions.attempt(.givenBack) { () -> WriteOutcome? in
+        var outcome = WriteOutcome(returning: query.columnCount, session)
+        do throws(AttemptFailure) {
+          let writes = try await merged(runs, scope)
+          guard query.canFollow(writes) else { return nil }
+          try failing { () throws(SQLError) in try runner.admission.admit(query.analyzed, of: query.command, scope) }
+          try await runner.writer.withoutWaiting { () throws(AttemptFailure) in
+            try await runner.writer.shards(scope).send(writes + [query.fragment], &outcome)
+          }
+          return runs.count == 1 || outcome.affected == runs.count ? outcome : nil
+        } catch {
+          try scope.check()
+          return nil
+        }
+      }.value
+    } catch { throw error.sqlError }
+    guard let rows = try await written?.result() else { return nil }
+    runner.log.measure(query.command)
+    return runner.result(of: .init(analyzed: query.analyzed, rows: rows, affected: 0), scope)
+  }
+
+  /// Admits the write, and joins the runs that go to the same tablet.
+  private func merged(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(AttemptFailure) -> [WriteFragment]
+  {
     try await runner.transactions.takeSnapshot(scope)
-    let fragments = try await failingAsync { () throws(SQLError) in
+    return try await failingAsync { () throws(SQLError) in
       try runner.admission.admit(analyzed, of: command, scope)
       var merged: [WriteFragment] = []
       let firstNumber = streamsNeedOrder ? session.transaction?.takeChangeNumbers(runs.count) : nil
@@ -100,6 +134,10 @@ package struct PipelinedWrites {
       }
       return merged
     }
+  }
+
+  private func write(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(AttemptFailure) -> WriteOutcome {
+    let fragments = try await merged(runs, scope)
     var outcome = WriteOutcome(columnCount: analyzed.columns.count, checks: plan.checks)
     try await runner.writer.shards(scope).send(fragments, &outcome)
     outcome.offered = outcome.affected

@@ -18,5 +18,6 @@ extension ShardFragment {
     self.init(
       .query, tablets: fragment.tablets.map(\.reference), sql: fragment.sql, resultColumns: fragment.columnCount)
     (rowLocks, lockWait, keyParameters) = (fragment.rowLocks, fragment.lockWait, fragment.keyParameters)
+    ignoresClock = !fragment.readsClock
   }
 }

@@ -38,6 +38,8 @@ package struct WriteFragment {
   package var streamRole: ChangeLabel.Role?
   package var streamNumbers: [UInt64] = []
 
+  /// A query that must see the writes of its request. Its rows are the outcome's.
+  package var followsWrites = false
   /// Each run changes one row, which it finds by its key.
   var isByKey: Bool
   /// The number of trailing result columns that are only for `WatchedWrites`.
@@ -146,7 +148,7 @@ package struct WriteChunks {
 
   package init(_ fragments: [WriteFragment], to shardID: ShardID) {
     // Queries come first, so that the statement can be planned again if their copy is gone.
-    let hasQueries = fragments.count > 1 && fragments.contains { $0.kind == .query }
+    let hasQueries = fragments.count > 1 && fragments.contains { $0.kind == .query && !$0.followsWrites }
     let ordered =
       hasQueries ? fragments.filter { $0.kind == .query } + fragments.filter { $0.kind != .query } : fragments
     (self.fragments, self.shardID) = (ordered.filter { !$0.rows.isEmpty }, shardID)
@@ -174,9 +176,9 @@ package struct WriteChunks {
         resultColumns: source.fragment.columnCount)
       (fragment.movesRows, fragment.locksGaps, fragment.beganAt) = (source.movesRows, source.locksGaps, source.beganAt)
       (fragment.leavesPartition, fragment.locksSearch) = (source.leavesPartition, source.locksSearch)
-      fragment.counting = source.fragment.counting
+      (fragment.counting, fragment.ignoresClock) = (source.fragment.counting, !source.fragment.readsClock)
       (fragment.lockWait, fragment.ignoresSnapshot) = (source.lockWait, source.ignoresSnapshot)
-      if fragment.isWrite { fragment.keyParameters = source.fragment.keyParameters }
+      if fragment.isWrite || source.followsWrites { fragment.keyParameters = source.fragment.keyParameters }
       if source.isLookup { fragment.unchangedStrength = source.strength }
       if let entries = source.fragment.tablets.first?.entries { fragment.indexedColumns = entries.tabletColumns }
       switch source.maintenance {

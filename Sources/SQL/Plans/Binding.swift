@@ -19,6 +19,7 @@ extension SQLTemplate {
       parameters: parameters.map { $0.bound(values) }, columnCount: columnCount, isWrite: isWrite,
       isKeyed: isKeyed)
     (fragment.counting, fragment.entryEffect, fragment.keyParameters) = (counting, entryEffect, keyParameters)
+    fragment.readsClock = readsClock
     return fragment
   }
 }

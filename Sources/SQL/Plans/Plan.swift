@@ -187,6 +187,8 @@ package struct Fragment: Sendable, Hashable {
   package var lockWait = LockWait.block
   /// Repeats another fragment's change on a further copy of a mirror table: must change as many rows, not counted.
   package var isCopy = false
+  /// The opposite of `ShardFragment.ignoresClock`.
+  package var readsClock = false
   package var entryEffect = EntryEffect.unknown
   package var counting: RowCounting?
   package init(

@@ -37,6 +37,8 @@ package struct SQLTemplate: Sendable, Hashable {
   /// See `ShardFragment.counting`.
   package var counting: RowCounting?
   package var entryEffect = EntryEffect.unknown
+  /// The opposite of `ShardFragment.ignoresClock`.
+  package var readsClock = false
   var keyParameters: [Int] = []
   /// What replaces `parts` if keys are added, for which another index may be better.
   package var partsWithKeys: [Part]?

@@ -5,10 +5,12 @@ import SQLTypes
 ///
 /// That is allowed only where nobody can tell. The routine never asks how many rows a statement has written, and none of its
 /// handlers could see what it has done after a run that fails. The runs are sent before anything else that has an effect or could see
-/// them, and before the routine ends. A trigger that fires for several rows in a row counts as one routine.
+/// them, and before the routine ends; a query may share their request. A trigger that fires for several rows in a row counts as one routine.
 struct HeldWrites {
   fileprivate static let maximumRuns = 500
   fileprivate static let maximumBytes = 1 << 20
+  /// A failed try to share a request costs up to two round trips.
+  fileprivate static let aloneAfterFailure = 100
 
   fileprivate let number: Int
   fileprivate let step: Program.Step?
@@ -90,6 +92,22 @@ extension Call {
     (step, isInContext) = present
   }
 
+  /// Runs the held writes and a query in one request. nil: neither has run.
+  func runWithHeldWrites(_ query: NestedStatement) throws(SQLError) -> RoutineAnswer? {
+    guard let writes = held, !writes.skipsDuplicates, guardedBlocks.isEmpty, case .select = query.tree,
+      case .own = query.sight, [.statement, .firstRow, .expression].contains(query.purpose)
+    else { return nil }
+    if let count = sentAlone[writes.number], count > 0 {
+      sentAlone[writes.number] = count - 1
+      return nil
+    }
+    held = nil
+    let answer = try host.ask(.runWithQuery(writes.statement, writes.runs, query: query))
+    guard !answer.runsTogether else { return answer }
+    (held, sentAlone[writes.number]) = (writes, HeldWrites.aloneAfterFailure)
+    return nil
+  }
+
   private func runIgnoringDuplicate(_ statement: NestedStatement) throws(SQLError) {
     let savepoint = try ask(.setSavepoint).count
     var isInserted = true
@@ -104,7 +122,7 @@ extension Call {
   func takeHeldWrites(of earlier: Call?) throws(SQLError) {
     guard let earlier else { return }
     guard earlier.routine === routine, earlier.mysql.table == mysql.table else { return try earlier.sendLeftWrites() }
-    (held, mayHold) = (earlier.held.take(), earlier.mayHold)
+    (held, mayHold, sentAlone) = (earlier.held.take(), earlier.mayHold, earlier.sentAlone)
   }
 
   /// After the call has ended.

@@ -89,6 +89,7 @@ extension Call {
 
   /// - Parameter runs: the values of several runs, in place of the statement's own.
   func run(_ statement: NestedStatement, together runs: [[StoredValue]]? = nil) throws(SQLError) -> RoutineAnswer {
+    if let answer = try runWithHeldWrites(statement) { return answer }
     // Their error is not this statement's.
     try sendHeldWrites()
     do {

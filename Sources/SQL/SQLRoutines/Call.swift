@@ -36,6 +36,8 @@ final class Call {
   var guardedBlocks: [Int?] = []
   /// Whether the runs of a write may be held, by its number. nil: the next run will tell.
   var mayHold: [Int: Bool] = [:]
+  /// By the number of a write: how often its runs will still go alone, because a query could not go with them.
+  var sentAlone: [Int: Int] = [:]
   var held: HeldWrites?
   /// Those that are known to fit the variables' present types.
   private var plans: [ExpressionPlan?]

@@ -23,6 +23,8 @@ package enum RoutineRequest: Sendable {
   case run(NestedStatement)
   /// Runs a write with each of the values. Unless the answer says `runsTogether`, nothing is written.
   case runTogether(NestedStatement, [[StoredValue]])
+  /// The same in one request with the query after them, whose answer it is.
+  case runWithQuery(NestedStatement, [[StoredValue]], query: NestedStatement)
   case notice(level: String, SQLError)
   case warnOfClock(ClockLiteral, routine: ObjectID)
   /// The answer's count is the savepoint's number.

@@ -100,6 +100,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var locksGaps = false
   /// Until the transaction ends, updates of `searchedColumns` wait if it would then find their rows. `locksGaps` implies it.
   package var locksSearch = false
+  /// Its text does not ask for the time of the statement, as MySQL's NOW() does, or for the present time.
+  package var ignoresClock = false
   /// The columns of the written tablet, from 0, that global indexes copy. Changing them is an error without `reportsChanges`.
   package var indexedColumns: [Int] = []
   /// It returns the old and new values of those columns, for each row in which they change.
@@ -165,7 +167,7 @@ extension UnsafePointer<ShardFragment> {
       && pointee.ignoresSnapshot == other.pointee.ignoresSnapshot
       && pointee.keyParameters == other.pointee.keyParameters && pointee.locksSearch == other.pointee.locksSearch
       && pointee.locksGaps == other.pointee.locksGaps && pointee.counting == other.pointee.counting
-      && pointee.resultColumns == other.pointee.resultColumns
+      && pointee.resultColumns == other.pointee.resultColumns && pointee.ignoresClock == other.pointee.ignoresClock
   }
 }
 

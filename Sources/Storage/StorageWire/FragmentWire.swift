@@ -19,7 +19,7 @@ extension ShardFragment {
       parameterRows: Int(wire.parameterRows), locking: WriteLocking(wire: wire.locking),
       resultColumns: Int(wire.resultColumns))
     (movesRows, leavesPartition) = (wire.movesRows, wire.leavesPartition)
-    (locksGaps, locksSearch) = (wire.locksGaps, wire.locksSearch)
+    (locksGaps, locksSearch, ignoresClock) = (wire.locksGaps, wire.locksSearch, wire.ignoresClock)
     indexedColumns = wire.indexedColumns.map(Int.init)
     (reportsChanges, ignoresSnapshot) = (wire.reportsChanges, wire.ignoresSnapshot)
     keyParameters = wire.keyParameters.map(Int.init)
@@ -50,7 +50,7 @@ extension ShardFragment {
       $0.kind = kind.wire
       $0.movesRows = movesRows
       if leavesPartition { $0.leavesPartition = true }
-      ($0.locksGaps, $0.locksSearch) = (locksGaps, locksSearch)
+      ($0.locksGaps, $0.locksSearch, $0.ignoresClock) = (locksGaps, locksSearch, ignoresClock)
       $0.indexedColumns = indexedColumns.map(UInt32.init)
       ($0.reportsChanges, $0.ignoresSnapshot) = (reportsChanges, ignoresSnapshot)
       $0.keyParameters = keyParameters.map(UInt32.init)

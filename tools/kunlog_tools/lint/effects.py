@@ -1,7 +1,7 @@
 """Finds searches for words in the text of routines. `RoutineEffects` tells what a body does, from its syntax tree."""
 import re
 
-SEARCH = re.compile(r"""SQLWords\.all\(|\bbody(?:\.lowercased\(\))?\.(?:contains\("\w|split\()""")
+SEARCH = re.compile(r"""SQLWords\.all\(|\bbody(?:\.lowercased\(\))?\.(?:contains\("\w|split\()|\bsql\.contains\("\w+\(""")
 # These find the users of older functions, where a false hit costs nothing. The metadata has no parser.
 MAY_SEARCH = {"FormerFunctionUsers.swift", "LetterRules.swift"}
 
@@ -18,6 +18,7 @@ def problems(files: dict[str, str]) -> list[str]:
 SAMPLES: list[tuple[dict[str, str], bool]] = [
     ({"Sample.swift": 'if function.body.lowercased().contains("current_setting") {}'}, True),
     ({"Sample.swift": 'for statement in function.body.split(separator: ";") {}'}, True),
+    ({"Sample.swift": 'if fragment.sql.contains("_timestamp(") {}'}, True),
     ({"Sample.swift": "let words = SQLWords.all(in: function.body)"}, True),
     ({"Sample.swift": 'if graph.effects(of: function).calls("current_setting") {}'}, False),
 ]

@@ -39,6 +39,10 @@ struct RoutineRequests {
       return try await transaction.reading(newest: false) { () throws(SQLError) in
         try await run(statement, together: runs, within: scope)
       }
+    case .runWithQuery(let statement, let runs, let query):
+      return try await transaction.reading(newest: false) { () throws(SQLError) in
+        try await run(statement, together: runs, before: query, within: scope)
+      }
     case .probe(let statement):
       do {
         try await session.transactions.rehearse(.givenBack, expecting: \.isCatchableWithinStatement) {
@@ -160,9 +164,10 @@ struct RoutineRequests {
     if isChained { session.transaction?.machine.chain(after: transaction.machine.modes) }
   }
 
-  private func run(_ statement: NestedStatement, together runs: [[StoredValue]]? = nil, within parent: StatementScope)
-    async throws(SQLError) -> RoutineAnswer
-  {
+  private func run(
+    _ statement: NestedStatement, together runs: [[StoredValue]]? = nil, before query: NestedStatement? = nil,
+    within parent: StatementScope
+  ) async throws(SQLError) -> RoutineAnswer {
     guard session.state.routines.depth < Self.maximumDepth else { throw Interpreter.tooDeep }
     try Self.checkIsAllowed(statement.tree)
     // It may wait for a session that needs the slot.
@@ -213,22 +218,15 @@ struct RoutineRequests {
         session.state.routines.effects += 1
       }
       if case .loop(let mayPrefetch) = statement.purpose {
-        // PostgreSQL does not prefetch where the routine could commit.
         let mayCommit = outer.mayCommit && statement.mayCommit && !session.state.settings.isInFunction
-        let (first, later) = mayPrefetch && !mayCommit ? (10, 50) : (1, 1)
-        if let name = try await CursorCommands(session.runner).openLoop(
-          over: command, statement.values, firstRows: first, scope, within: parent,
-          bodyMayTell: { (needs, locks) throws(SQLError) in try await loopMayTell(statement, needs, locksRows: locks) })
-        {
-          if let body = statement.loopBody {
-            session.cursors.byName[name]?.earlyEffects?.note(body, query: statement.tree, in: session.state.callGraph)
-          }
-          answer.cursor = (name, first, later)
-          return answer
-        }
+        // PostgreSQL does not prefetch where the routine could commit.
+        answer.cursor = try await openLoop(statement, command, prefetches: mayPrefetch && !mayCommit, scope, parent)
+        if answer.cursor != nil { return answer }
       }
       let writes = PipelinedWrites(command, session.runner).flatMap { $0.suitsRoutines ? $0 : nil }
-      if let runs, statement.purpose == .skippingDuplicates {
+      if let runs, let query {
+        if let writes { answer = try await run(writes, runs, before: query, scope) }
+      } else if let runs, statement.purpose == .skippingDuplicates {
         answer.runsTogether = try await PipelinedWrites(command, session.runner)?.skipDuplicates(runs, scope) == true
       } else if let runs {
         answer.runsTogether = try await writes?.run(runs, scope) != nil
@@ -248,6 +246,40 @@ struct RoutineRequests {
       }
       return answer
     } catch { throw failure(error, scope) }
+  }
+
+  /// nil if the loop needs no cursor.
+  private func openLoop(
+    _ statement: NestedStatement, _ command: PreparedCommand, prefetches: Bool, _ scope: StatementScope,
+    _ parent: StatementScope
+  ) async throws(SQLError) -> (name: String, firstRows: Int, laterRows: Int)? {
+    let (first, later) = prefetches ? (10, 50) : (1, 1)
+    guard
+      let name = try await CursorCommands(session.runner).openLoop(
+        over: command, statement.values, firstRows: first, scope, within: parent,
+        bodyMayTell: { (needs, locks) throws(SQLError) in try await loopMayTell(statement, needs, locksRows: locks) })
+    else { return nil }
+    if let body = statement.loopBody {
+      session.cursors.byName[name]?.earlyEffects?.note(body, query: statement.tree, in: session.state.callGraph)
+    }
+    return (name, first, later)
+  }
+
+  /// The query must have a plan already, because planning may wait for locks that come after those of the writes.
+  private func run(
+    _ writes: PipelinedWrites, _ runs: [[StoredValue]], before query: NestedStatement, _ scope: StatementScope
+  ) async throws(SQLError) -> RoutineAnswer {
+    let write = exchange(&session.state.routines.statement, with: query)
+    let following = session.plans.cachedCommand(query.text, declaredTypes: []).flatMap {
+      $0.tree == query.tree ? FollowingQuery($0, query.values, session.runner) : nil
+    }
+    session.state.routines.statement = write
+    guard let following, let result = try await writes.run(runs, before: following, scope) else {
+      return RoutineAnswer()
+    }
+    var answer = try await collect(result, keeping: query.keptRows)
+    answer.runsTogether = true
+    return answer
   }
 
   /// The error for the routine, which may catch it.

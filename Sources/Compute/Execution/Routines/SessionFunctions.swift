@@ -224,37 +224,25 @@ extension SessionFunctions: SessionViews {
 
 /// Passes one answer to a waiting thread.
 ///
-/// Unchecked because `result` is only accessed under the mutex.
+/// Unchecked because the semaphore orders the only write of `result` before its only read.
 private final class BlockingAnswer<Answer: Sendable>: @unchecked Sendable {
-  private let mutex: UnsafeMutablePointer<pthread_mutex_t> = .allocate(capacity: 1)
-  private let condition: UnsafeMutablePointer<pthread_cond_t> = .allocate(capacity: 1)
+  private let isGiven: UnsafeMutablePointer<sem_t> = .allocate(capacity: 1)
   private var result: Result<Answer, SQLError>?
 
-  init() {
-    pthread_mutex_init(mutex, nil)
-    pthread_cond_init(condition, nil)
-  }
+  init() { sem_init(isGiven, 0, 0) }
 
   deinit {
-    pthread_cond_destroy(condition)
-    pthread_mutex_destroy(mutex)
-    condition.deallocate()
-    mutex.deallocate()
+    sem_destroy(isGiven)
+    isGiven.deallocate()
   }
 
   func give(_ result: Result<Answer, SQLError>) {
-    pthread_mutex_lock(mutex)
     self.result = result
-    pthread_cond_signal(condition)
-    pthread_mutex_unlock(mutex)
+    sem_post(isGiven)
   }
 
   func wait() -> Result<Answer, SQLError> {
-    pthread_mutex_lock(mutex)
-    defer { pthread_mutex_unlock(mutex) }
-    while true {
-      if let result { return result }
-      pthread_cond_wait(condition, mutex)
-    }
+    while sem_wait(isGiven) != 0 {}
+    return result!
   }
 }

@@ -647,6 +647,13 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._keyList = newValue}
   }
 
+  /// The text calls neither statement_timestamp nor clock_timestamp, so its gap lock also covers later runs with the same parameters.
+  /// Older nodes ignore it.
+  package var ignoresClock: Bool {
+    get {_storage._ignoresClock}
+    set {_uniqueStorage()._ignoresClock = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2712,7 +2719,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0\u{3}skipped_rows\0\u{4}\u{4}locks_search\0\u{3}key_list\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0\u{1}kind\0\u{3}indexed_columns\0\u{3}reports_changes\0\u{3}ignores_snapshot\0\u{3}key_parameters\0\u{2}\u{6}label\0\u{4}\u{5}leaves_partition\0\u{3}skipped_rows\0\u{4}\u{4}locks_search\0\u{3}key_list\0\u{3}ignores_clock\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -2744,6 +2751,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _label: Kunlog_Storage_V1_ChangeLabel? = nil
     var _skippedRows: [Data] = []
     var _keyList: Kunlog_Storage_V1_KeyList = .unspecified
+    var _ignoresClock: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2783,6 +2791,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _label = source._label
       _skippedRows = source._skippedRows
       _keyList = source._keyList
+      _ignoresClock = source._ignoresClock
     }
   }
 
@@ -2830,6 +2839,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 36: try { try decoder.decodeRepeatedBytesField(value: &_storage._skippedRows) }()
         case 40: try { try decoder.decodeSingularBoolField(value: &_storage._locksSearch) }()
         case 41: try { try decoder.decodeSingularEnumField(value: &_storage._keyList) }()
+        case 42: try { try decoder.decodeSingularBoolField(value: &_storage._ignoresClock) }()
         default: break
         }
       }
@@ -2929,6 +2939,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._keyList != .unspecified {
         try visitor.visitSingularEnumField(value: _storage._keyList, fieldNumber: 41)
       }
+      if _storage._ignoresClock != false {
+        try visitor.visitSingularBoolField(value: _storage._ignoresClock, fieldNumber: 42)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2967,6 +2980,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._label != rhs_storage._label {return false}
         if _storage._skippedRows != rhs_storage._skippedRows {return false}
         if _storage._keyList != rhs_storage._keyList {return false}
+        if _storage._ignoresClock != rhs_storage._ignoresClock {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -62,10 +62,10 @@ extension ShardFragment {
   /// Whether it finds a row regardless of all other rows. A query may have a join or LIMIT, but a write has neither.
   var testsRowsIndependently: Bool { isWrite && tablets.count == 1 || searchesByUniqueKey }
 
-  /// Whether it finds the same rows in both sessions. MySQL's NOW() changes with each statement.
+  /// Whether it finds the same rows in both sessions.
   func isSameSearch(in session: ShardSession, as other: ShardSession) -> Bool {
     session.settings == other.settings
-      && (session.statementTimeMicroseconds == other.statementTimeMicroseconds || !sql.contains("_timestamp("))
+      && (ignoresClock || session.statementTimeMicroseconds == other.statementTimeMicroseconds)
   }
 
   /// The changes that its gap lock has to examine.

@@ -30,4 +30,20 @@ import Testing
     #expect(cluster.shards.requests.count < 10)
     #expect(try await cluster.query("select count(*) from wallet") == [["\(rows)"]])
   }
+
+  @Test func `A loop's query shares a request with the write before it`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run(
+      "create table wallet (id int primary key, balance bigint); insert into wallet select g, 1 from generate_series(1, 200) g"
+    )
+    cluster.shards.forgetRequests()
+    try await cluster.run(
+      """
+      do $$ declare v bigint; begin for g in 1..199 loop
+        select balance into v from wallet where id = g; update wallet set balance = v + 1 where id = g + 1;
+      end loop; end $$
+      """)
+    #expect(cluster.shards.requests.count < 210)
+    #expect(try await cluster.query("select balance from wallet where id = 200") == [["200"]])
+  }
 }
