@@ -11,7 +11,7 @@ struct AttachedConditions {
   /// The attachments with conditions that belong to changed objects or use them, as they were before.
   func attachments(using isChanged: (ObjectID) -> Bool) -> [Attachment] {
     before.image.attachments {
-      isChanged($0.parentID) || !$0.dependencies.isEmpty && $0.dependencies.contains(where: isChanged)
+      isChanged($0.parentID) || $0.dependencies.contains(where: isChanged)
     }
     .filter { $0.rule == nil && !$0.conditions.isEmpty && current($0) != nil }
   }

@@ -10,7 +10,7 @@ struct DroppedObjects {
   private let before: Planner
   private var after: Image
   private var ids: Set<ObjectID> = []
-  private var words = NameWords()
+  private var words = NameWords.none
 
   /// nil if the commands drop nothing, or if the log is going to refuse them.
   init?(by commands: [Command], of principal: String, _ before: Planner) {
@@ -39,7 +39,7 @@ struct DroppedObjects {
   }
 
   var firstExpression: (user: ExpressionUser, needed: ObjectID)? {
-    for user in ExpressionUser.all(in: after, where: words.occur) {
+    for user in ExpressionUser.all(in: after, naming: words) {
       if let id = user.references(before)?.namedObjects.intersection(ids).min() { return (user, id) }
     }
     for attachment in after.attachments(where: { $0.rule != nil }) {

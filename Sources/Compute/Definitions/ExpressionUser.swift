@@ -45,19 +45,19 @@ struct ExpressionUser {
   }
 
   /// Those of the image's database. Partitions come last, because they lose a check together with their parent.
-  static func all(in image: Image, where isWanted: (String) -> Bool = { _ in true }) -> [ExpressionUser] {
+  static func all(in image: Image, naming words: NameWords = .any) -> [ExpressionUser] {
     var all: [ExpressionUser] = []
     func add(_ part: Part, _ table: TableDefinition, _ texts: [String?]) {
-      for case let text? in texts where isWanted(text) && image.schemas[table.schemaID] != nil {
+      for case let text? in texts where words.occur(in: text) && image.schemas[table.schemaID] != nil {
         all.append(ExpressionUser(part: part, table: table, text: text))
       }
     }
-    for table in image.rootTables(withExpression: isWanted).flatMap({ image.family(of: $0) }) {
+    for table in image.rootTables(naming: words).flatMap({ image.family(of: $0) }) {
       add(.partitionKey, table, table.partitioning?.expressions.map(\.expression) ?? [])
       for column in table.columns { add(.column(column), table, [column.defaultExpression]) }
       for check in table.checks { add(.check(check.name), table, [check.expression]) }
       for index in image.indexes(of: table.id) where index.parentID == nil {
-        add(.index(index), table, index.parts.map(\.expression?.expression) + [index.options.condition?.expression])
+        add(.index(index), table, index.expressionTexts)
       }
     }
     for type in image.types.values.sorted(by: { $0.id < $1.id }) {
@@ -78,7 +78,7 @@ struct ExpressionUser {
         add(.argumentDefault(place), table, [argument.defaultExpression])
       }
     }
-    for attachment in image.attachments(where: { $0.property == nil && !$0.conditions.isEmpty }) {
+    for attachment in image.attachments(where: { !$0.conditions.isEmpty }) {
       if let table = image.asTable(attachment.parentID) { add(.attachment(attachment), table, attachment.conditions) }
     }
     return all

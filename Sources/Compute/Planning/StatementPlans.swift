@@ -27,6 +27,9 @@ package final class StatementPlans {
   package var prepared: [ExactText: PreparedCommand] = [:]
   /// Avoids parsing the same text several times in a row.
   var lastRead = LastRead()
+  /// The statements that routines have run last, so that a loop need not search the node's cache for each round.
+  private var ofRoutines: [(command: PreparedCommand, variables: RoutineVariables?, contextVersion: UInt64)] = []
+  private static let keptOfRoutines = 8
 
   package init(
     _ session: SessionState, _ transactions: TransactionControl, _ lockCommands: TableLockCommands,
@@ -177,6 +180,24 @@ package final class StatementPlans {
     guard let entry = cached(text, declaredTypes) else { return nil }
     let command = command(text, entry.tree, declaredTypes, entry.analyzed)
     command.cacheEntry = entry
+    return command
+  }
+
+  /// The same for the running statement of a routine. Several statements of one EXECUTE have the same text.
+  package func cachedCommand(_ tree: Statement, text: String) -> PreparedCommand? {
+    let variables = session.routines.statement?.variables
+    if let place = ofRoutines.lastIndex(where: { $0.command.text == text }) {
+      let known = ofRoutines[place]
+      if known.contextVersion == session.contextVersion, known.variables == variables, known.command.tree == tree,
+        shared(known.command) != nil
+      {
+        return known.command
+      }
+      ofRoutines.remove(at: place)
+    }
+    guard let command = cachedCommand(text, declaredTypes: []), command.tree == tree else { return nil }
+    if ofRoutines.count == Self.keptOfRoutines { ofRoutines.removeFirst() }
+    ofRoutines.append((command, variables, session.contextVersion))
     return command
   }
 

@@ -21,7 +21,7 @@ package struct FollowingQuery {
       runner.cursors.occupant == nil, session.audit == nil, command.literals == nil,
       let analyzed = runner.plans.shared(command), analyzed.fitsOneRequest, !analyzed.isVolatile,
       case .query(let plan) = analyzed.plan, plan.locks == nil, plan.readLocks.isEmpty,
-      case .pushdown(let bound) = plan.bind(parameters), bound.tablets.allSatisfy(\.copies.isEmpty),
+      case .pushdown(let bound) = plan.bind(parameters), bound.tablets.allSatisfy({ $0.copies.isEmpty }),
       let values = runner.expressions.evaluateAtOnce(bound.parameters)
     else { return nil }
     (self.command, self.analyzed, columnCount) = (command, analyzed, plan.columnCount)

@@ -83,7 +83,7 @@ package struct CatalogView: Sendable {
   }
 
   var attachments: [Attachment] {
-    image.attachments { image.relation($0.parentID).map { isSeen($0.schemaID) } == true }
+    image.allAttachments.filter { image.relation($0.parentID).map { isSeen($0.schemaID) } == true }
   }
 
   func isRowSecurityActive(_ id: ObjectID) -> Bool {

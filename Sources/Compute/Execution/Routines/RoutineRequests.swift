@@ -270,8 +270,8 @@ struct RoutineRequests {
     _ writes: PipelinedWrites, _ runs: [[StoredValue]], before query: NestedStatement, _ scope: StatementScope
   ) async throws(SQLError) -> RoutineAnswer {
     let write = exchange(&session.state.routines.statement, with: query)
-    let following = session.plans.cachedCommand(query.text, declaredTypes: []).flatMap {
-      $0.tree == query.tree ? FollowingQuery($0, query.values, session.runner) : nil
+    let following = session.plans.cachedCommand(query.tree, text: query.text).flatMap {
+      FollowingQuery($0, query.values, session.runner)
     }
     session.state.routines.statement = write
     guard let following, let result = try await writes.run(runs, before: following, scope) else {
@@ -298,8 +298,7 @@ struct RoutineRequests {
   }
 
   private func prepared(_ tree: Statement, text: String) async throws(SQLError) -> PreparedCommand {
-    // Several statements of one EXECUTE have the same text.
-    if let command = session.plans.cachedCommand(text, declaredTypes: []), command.tree == tree { return command }
+    if let command = session.plans.cachedCommand(tree, text: text) { return command }
     return try await session.plans.command(tree, text: text, declaredTypes: [])
   }
 

@@ -179,12 +179,11 @@ extension Image {
   }
 
   /// By id.
-  package var allAttachments: [Attachment] { attachments { _ in true } }
+  package var allAttachments: [Attachment] { attachments.values.flatMap { $0 }.sorted { $0.id < $1.id } }
 
-  /// By id.
+  /// By id, without statistics.
   package func attachments(where isWanted: (Attachment) -> Bool) -> [Attachment] {
-    var found: [Attachment] = []
-    for (_, list) in attachments { for attachment in list where isWanted(attachment) { found.append(attachment) } }
-    return found.sorted { $0.id < $1.id }
+    parentsBeyondStatistics.flatMap { attachments[$0] ?? [] }.filter { !$0.isStatistics && isWanted($0) }
+      .sorted { $0.id < $1.id }
   }
 }

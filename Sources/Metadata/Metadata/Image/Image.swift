@@ -212,6 +212,10 @@ extension Image {
     _modify { yield &objects.value.relations.indexesOfTable }
   }
 
+  var expressionWords: ExpressionWords { objects.box.value.relations.expressionWords }
+  var splitTables: TreeSet<ObjectID> { objects.box.value.tablets.splitTables }
+  var parentsBeyondStatistics: TreeSet<ObjectID> { objects.box.value.attachments.parentsBeyondStatistics }
+
   /// The sequences that a table's columns own, ascending.
   package func sequences(ownedBy table: ObjectID) -> [SequenceDefinition] {
     (objects.box.value.relations.sequencesOfTable[table] ?? []).compactMap { sequences[$0] }

@@ -1,17 +1,29 @@
+import HashTreeCollections
+
 /// Triggers, policies, publications, properties and options, by the objects that they belong to.
 struct AttachmentTable: ImagePart {
   var attachments: PersistentMap<ObjectID, [Attachment]> = [:]
   /// Derived from `attachments`.
   private var parents: PersistentMap<ObjectID, ObjectID> = [:]
+  /// Most tables have only statistics.
+  private(set) var parentsBeyondStatistics: TreeSet<ObjectID> = []
 
   subscript(id: ObjectID) -> Attachment? { parents[id].flatMap { attachments[$0] }?.first { $0.id == id } }
 
   mutating func removeAll(of parent: ObjectID) {
     for attachment in attachments[parent] ?? [] where parents[attachment.id] == parent { parents[attachment.id] = nil }
     attachments[parent] = nil
+    parentsBeyondStatistics.remove(parent)
   }
 
   mutating func apply(_ change: AttachmentChange) {
+    defer {
+      if attachments[change.parentID]?.allSatisfy(\.isStatistics) == false {
+        parentsBeyondStatistics.insert(change.parentID)
+      } else {
+        parentsBeyondStatistics.remove(change.parentID)
+      }
+    }
     if parents[change.id] == change.parentID { parents[change.id] = nil }
     attachments.remove(at: change.parentID) { $0.id == change.id }
     guard case .set(let attachment) = change else { return }

@@ -11,10 +11,12 @@ struct RelationTable: ImagePart {
   var tablesOfGroup: PersistentMap<String, [ObjectID]> = [:]
   var referencingTables: PersistentMap<ObjectID, [ObjectID]> = [:]
   var tableOfForeignKey: PersistentMap<ObjectID, ObjectID> = [:]
+  var expressionWords = ExpressionWords()
 
   // MARK: Tables
 
   mutating func create(_ table: TableDefinition) -> AppliedChange {
+    expressionWords.replace(tables[table.id]?.expressionTexts ?? [], with: table.expressionTexts, of: table.id)
     tables[table.id] = table
     if let parent = table.partition?.parentID { partitionsOfTable[parent, default: []].append(table.id) }
     if let group = table.options[TableDefinition.groupOption] { tablesOfGroup[group, default: []].append(table.id) }
@@ -33,6 +35,7 @@ struct RelationTable: ImagePart {
       }
     }
     tables[table.id] = table
+    expressionWords.replace(old.expressionTexts, with: table.expressionTexts, of: table.id)
     if old.foreignKeys != table.foreignKeys {
       unlink(old)
       link(table)
@@ -61,6 +64,7 @@ struct RelationTable: ImagePart {
   mutating func dropTable(_ id: ObjectID) -> AppliedChange {
     guard let table = tables[id] else { return .nothing }
     tables[id] = nil
+    expressionWords.replace(table.expressionTexts, with: [], of: id)
     unname(id, table.name, in: table.schemaID)
     partitionsOfTable.move(id, from: table.partition?.parentID, to: nil)
     tablesOfGroup.move(id, from: table.options[TableDefinition.groupOption], to: nil)
@@ -89,6 +93,7 @@ struct RelationTable: ImagePart {
   // MARK: Indexes, sequences and views
 
   mutating func create(_ index: IndexDefinition) -> AppliedChange {
+    expressionWords.replace(indexes[index.id]?.expressionTexts ?? [], with: index.expressionTexts, of: index.id)
     indexes[index.id] = index
     indexesOfTable[index.tableID, default: []].append(index.id)
     return name(index.id, index.name, in: index.schemaID)
@@ -97,6 +102,7 @@ struct RelationTable: ImagePart {
   mutating func alter(_ index: IndexDefinition) -> AppliedChange {
     guard let old = indexes[index.id], old.tableID == index.tableID else { return .nothing }
     unname(old.id, old.name, in: old.schemaID)
+    expressionWords.replace(old.expressionTexts, with: index.expressionTexts, of: index.id)
     indexes[index.id] = index
     return name(index.id, index.name, in: index.schemaID)
   }
@@ -104,6 +110,7 @@ struct RelationTable: ImagePart {
   mutating func dropIndex(_ id: ObjectID) -> AppliedChange {
     guard let index = indexes[id] else { return .nothing }
     indexes[id] = nil
+    expressionWords.replace(index.expressionTexts, with: [], of: id)
     unname(id, index.name, in: index.schemaID)
     indexesOfTable.move(id, from: index.tableID, to: nil)
     return .dropped(id)

@@ -6,12 +6,14 @@ struct TabletTable: ImagePart {
   var tabletsOfTable: PersistentMap<ObjectID, [TabletID]> = [:]
   var tabletCounts: PersistentMap<ShardID, Int> = [:]
   var mirrors: TreeSet<TabletID> = []
+  var splitTables: TreeSet<ObjectID> = []
 
   /// The tablet may already exist, if the reader has jumped over its move.
   mutating func put(_ tablet: TabletDefinition) {
     drop(tablet.id)
     tablets[tablet.id] = tablet
     tabletsOfTable[tablet.tableID] = ((tabletsOfTable[tablet.tableID] ?? []) + [tablet.id]).sorted()
+    if tabletsOfTable[tablet.tableID]?.count == 2 { splitTables.insert(tablet.tableID) }
     if tablet.isMirror || tablet.automaticMirror != nil { mirrors.insert(tablet.id) }
     for shard in tablet.holders { tabletCounts[shard, default: 0] += 1 }
   }
@@ -20,6 +22,7 @@ struct TabletTable: ImagePart {
     guard let tablet = tablets[id] else { return }
     tablets[id] = nil
     tabletsOfTable.remove(at: tablet.tableID) { $0 == id }
+    if tabletsOfTable[tablet.tableID]?.count == 1 { splitTables.remove(tablet.tableID) }
     if tablet.isMirror || tablet.automaticMirror != nil { mirrors.remove(id) }
     for shard in tablet.holders { uncount(shard) }
   }

@@ -197,12 +197,8 @@ package struct GlobalIndexes {
   /// The tables with a global index to build or to drop, ascending. Reads the whole catalog.
   package var tablesWithWork: [ObjectID] {
     guard image.featureLevel >= FeatureLevel.scaling else { return [] }
-    var found: Set<ObjectID> = []
-    for (id, tablets) in image.tabletsOfTable where tablets.count > 1 && isBuilding(id) { found.insert(id) }
-    for (id, all) in image.attachments where all.contains(where: { $0.globalIndex?.phase == .retiring }) {
-      found.insert(id)
-    }
-    return found.sorted()
+    let retiring = image.attachments { $0.globalIndex?.phase == .retiring }.map(\.parentID)
+    return Set(image.splitTables.lazy.filter(isBuilding)).union(retiring).sorted()
   }
 
   /// Whether no build may begin now, because its new `definitionIndex` would end a migration or a schema change.

@@ -295,8 +295,11 @@ final class ShardHistory {
 
   private func tidyLater() {
     guard timer == nil else { return }
-    timer = LoopTimer(afterMilliseconds: Self.tidyMilliseconds, repeatMilliseconds: Self.tidyMilliseconds) {
-      [weak self] in self?.tidy()
+    // Each round visits all tablets with commits, so many of them make it rarer.
+    let delay = min(Self.tidyMilliseconds * (1 + withCommits.count / 64), 16 * Self.tidyMilliseconds)
+    timer = LoopTimer(afterMilliseconds: delay) { [weak self] in
+      self?.timer = nil
+      self?.tidy()
     }
   }
 
@@ -324,9 +327,7 @@ final class ShardHistory {
     addedBytes = 0
     let stay = min(retention.seconds, Retention.departedSeconds) * 1_000_000_000
     departures.removeAll { $0.until ?? .never <= needed.timestamp && $0.until != nil && $0.leftAt + stay <= now }
-    guard withCommits.isEmpty, departures.allSatisfy({ $0.until == nil }) else { return }
-    timer?.cancel()
-    timer = nil
+    if !withCommits.isEmpty || departures.contains(where: { $0.until != nil }) { tidyLater() }
   }
 
   /// Keeps what only the retention needs within its memory. The tablets with the most commits give way first.
