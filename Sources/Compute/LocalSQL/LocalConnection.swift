@@ -79,6 +79,7 @@ final class LocalConnection {
     session.settings = context.session.settings
     budget = MemoryBudget(workMemoryBytes: context.workMemoryBytes)
     let functions = context.functions
+    session.withRandomState = { functions?.withRandomState($0) }
     // A weak reference would slow down every call of a function, which retains the session.
     session.onSetConfig = { [unowned self, unowned session] name, value, isLocal in
       guard let functions else { throw Self.noSession }

@@ -124,6 +124,8 @@ package protocol LocalSessionFunctions: Sendable {
   /// `txid_current()` has returned it.
   func noteShown(transactionNumber: Int64)
   func withFirstReadings(_ body: (inout FirstReadings) -> Void)
+  /// What `setseed` has set; nil: it was not called.
+  func withRandomState(_ body: (inout UInt64?) -> Void)
   func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64
   /// One of the functions for advisory locks, by its name. Whether the lock was taken, or released.
   func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool

@@ -73,7 +73,6 @@ extension Decision {
     [id] + (image.partitionsOfTable[id] ?? []).flatMap(family)
   }
 
-  /// It looks at all sequences, so ask once for all tables.
   func ownedSequences(of tables: [ObjectID]) -> [SequenceDefinition] {
     Set(tables).flatMap(image.sequences(ownedBy:)).sorted { $0.id < $1.id }
   }

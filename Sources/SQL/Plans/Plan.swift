@@ -234,6 +234,8 @@ package struct QueryPlan: Sendable {
   /// Those of its `SessionValues`.
   package var sessionExpressions: [LocalExpression] = []
   package var estimate = RowEstimate()
+  /// Whether a LIMIT would spare it no work.
+  package var needsNoLimit = false
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,
     rowCounts: [RowCountCheck] = []
@@ -274,6 +276,8 @@ package struct RelationAccess: Sendable {
   package var rangeID = 0
   package var keyName: String?
   package var estimate = RowEstimate()
+  /// Whether its conditions fix a unique key.
+  package var findsOneRow = false
   /// For MySQL's EXPLAIN: its name in the query.
   package var alias: String?
   package init(

@@ -95,7 +95,7 @@ extension Call {
   /// Runs the held writes and a query in one request. nil: neither has run.
   func runWithHeldWrites(_ query: NestedStatement) throws(SQLError) -> RoutineAnswer? {
     guard let writes = held, !writes.skipsDuplicates, guardedBlocks.isEmpty, case .select = query.tree,
-      case .own = query.sight, [.statement, .firstRow, .expression].contains(query.purpose)
+      case .own = query.sight, [.statement, .firstRows(1), .firstRows(2), .expression].contains(query.purpose)
     else { return nil }
     if let count = sentAlone[writes.number], count > 0 {
       sentAlone[writes.number] = count - 1

@@ -128,14 +128,14 @@ extension Call {
       setFound(answer.count > 0)
     } else if case .query(let sql) = source {
       if routine.refusesFurtherRows { isSingle = true }
-      if targets?.isEmpty == false, !isSingle { purpose = .firstRow }
+      if targets?.isEmpty == false, !isSingle || routine.program.mysql == nil { purpose = .firstRows(isSingle ? 2 : 1) }
       answer = try run(sql, keeping: 1, needsNames: takesRow(targets ?? []), purpose: purpose)
       if answer.columns != nil || sql.tree.writtenRelation != nil { setFound(answer.count > 0) }
       isSingle = isSingle || sql.tree.writtenRelation != nil
     } else {
       answer = try run(source, keeping: 1)
     }
-    rowCount = purpose == .firstRow ? min(answer.count, 1) : answer.count
+    rowCount = purpose == .firstRows(1) ? min(answer.count, 1) : answer.count
     guard targets != nil || answer.columns == nil else {
       throw SQLError(
         .syntaxError, "query has no destination for result data",

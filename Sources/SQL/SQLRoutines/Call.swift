@@ -95,7 +95,7 @@ final class Call {
         let isScalarResult = place == all.count - 1 && !routine.function.returnsSet && result != .void
         last = try run(
           sql, keeping: routine.function.returnsSet ? .max : 1, needsNames: false,
-          purpose: isScalarResult ? .firstRow : .statement)
+          purpose: isScalarResult ? .firstRows(1) : .statement)
       }
       if result == .void, !routine.function.returnsSet { return Value(.null, .void) }
       guard routine.function.returnsSet else { return try results(last).first ?? Value(.null, result) }

@@ -84,8 +84,8 @@ package struct NestedStatement: Sendable {
   /// Why the routine runs it.
   package enum Purpose: Sendable, Equatable {
     case statement
-    /// PostgreSQL stops such a query after its first row.
-    case firstRow
+    /// PostgreSQL stops such a query after its first row, or after the second one if that is an error.
+    case firstRows(Int)
     /// It computes an expression, such as the condition of IF.
     case expression
     /// The query of a FOR loop. The answer may have a cursor in place of rows.

@@ -35,8 +35,8 @@ package final class SessionContext {
   package var isRowHeld: ((_ tablet: Int64, _ key: [UInt8]) -> Bool)?
   /// The values of volatile calls in the expressions that are being computed, by their places.
   package var keptValues: [Int64: StoredValue] = [:]
-  /// The state after `setseed`; nil: `random()` uses the system's generator.
-  package var randomState: UInt64?
+  /// Lends the state that `setseed` has left in the client's session. Without one, `random()` uses the system's generator.
+  package var withRandomState: (((inout UInt64?) -> Void) -> Void)?
 
   /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
   package internal(set) var isBrief = false

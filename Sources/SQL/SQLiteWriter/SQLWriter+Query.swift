@@ -330,6 +330,8 @@ extension SQLWriter {
     case .subquery(let query) where isPacked(id): return try packed(query, id)
     case .subquery(let query) where rangeTable[id].isMaterialized:
       return stored("(WITH m\(id) AS MATERIALIZED (\(try source(query))) SELECT * FROM m\(id))", id) + " AS r\(id)"
+    case .subquery(let query) where sortsSourcesFirst && !query.orderBy.isEmpty:
+      return stored("(\(try source(query.fenced)))", id) + " AS r\(id)"
     case .subquery(let query): return stored("(\(try source(query)))", id) + " AS r\(id)"
     case .commonTable(let common): return stored("q\(common)", id) + " AS r\(id)"
     case .setFunction(let function): return try setFunction(function, id)

@@ -59,6 +59,8 @@ package struct SQLWriter {
   var offersChoices = true
   /// Inside an entry of FROM or WITH, which SQLite may merge into the query around it.
   var isInSource = false
+  /// Whether a condition must see the rows of a subquery in their order, so that SQLite must not merge that.
+  var sortsSourcesFirst = false
   /// The number of rows after which the reader of the next SELECT stops.
   package var wantedRows: TypedExpression?
   /// Whether the next SELECT is an operand of a set operation, and so can have no ORDER BY.

@@ -210,7 +210,7 @@ struct RoutineRequests {
       return answer
     }
     do {
-      if statement.purpose == .firstRow { command = try await limitedToFirstRow(command) }
+      if let (tree, text) = command.limited(for: statement.purpose) { command = try await prepared(tree, text: text) }
       guard let tree = command.tree else { return RoutineAnswer() }
       session.runner.log.measure(command, calls: runs?.count ?? 1)
       session.state.audit?.runs(command)
@@ -270,9 +270,11 @@ struct RoutineRequests {
     _ writes: PipelinedWrites, _ runs: [[StoredValue]], before query: NestedStatement, _ scope: StatementScope
   ) async throws(SQLError) -> RoutineAnswer {
     let write = exchange(&session.state.routines.statement, with: query)
-    let following = session.plans.cachedCommand(query.tree, text: query.text).flatMap {
-      FollowingQuery($0, query.values, session.runner)
+    var command = session.plans.cachedCommand(query.tree, text: query.text)
+    if let (tree, text) = command?.limited(for: query.purpose) {
+      command = session.plans.cachedCommand(tree, text: text)
     }
+    let following = command.flatMap { FollowingQuery($0, query.values, session.runner) }
     session.state.routines.statement = write
     guard let following, let result = try await writes.run(runs, before: following, scope) else {
       return RoutineAnswer()
@@ -300,18 +302,6 @@ struct RoutineRequests {
   private func prepared(_ tree: Statement, text: String) async throws(SQLError) -> PreparedCommand {
     if let command = session.plans.cachedCommand(tree, text: text) { return command }
     return try await session.plans.command(tree, text: text, declaredTypes: [])
-  }
-
-  /// Adds LIMIT 1 to a query whose further rows would have effects: volatile calls, or locks that other workers skip.
-  private func limitedToFirstRow(_ command: PreparedCommand) async throws(SQLError) -> PreparedCommand {
-    guard case .select(var query)? = command.tree, let analyzed = command.analyzed, analyzed.writes.isEmpty,
-      case .query(let plan) = analyzed.plan, analyzed.isVolatile || plan.rowLocks?.wait == .skipLocked
-    else { return command }
-    let one = Expression.constant(.integer(1), location: -1)
-    if case .constant(.integer(1), _)? = query.limit, !query.isWithTies { return command }
-    (query.limit, query.isWithTies) = (query.limit.map { .least([$0, one], location: -1) } ?? one, false)
-    // Plans are cached by their text, and no client's text has a zero byte.
-    return try await prepared(.select(query), text: command.text + "\n-- first row\0")
   }
 
   private static func checkIsAllowed(_ tree: Statement) throws(SQLError) {
@@ -370,6 +360,21 @@ private final class StoredAnswer: PendingRows {
   let source: any BatchSource
 
   init(_ source: any BatchSource) { self.source = source }
+}
+
+extension PreparedCommand {
+  /// The query with a LIMIT, so that the rows which the routine does not fetch cost nothing, take no locks and raise no errors.
+  fileprivate func limited(for purpose: NestedStatement.Purpose) -> (tree: Statement, text: String)? {
+    guard case .firstRows(let count) = purpose, let analyzed, analyzed.writes.isEmpty,
+      case .query(let plan) = analyzed.plan, !plan.needsNoLimit || analyzed.isVolatile, case .select(var query)? = tree
+    else { return nil }
+    if case .constant(.integer(1), _)? = query.limit, !query.isWithTies { return nil }
+    // WITH TIES may return more rows than its count.
+    if query.isWithTies, count > 1 { return nil }
+    let limit = Expression.constant(.integer(Int64(count)), location: -1)
+    (query.limit, query.isWithTies) = (query.limit.map { .least([$0, limit], location: -1) } ?? limit, false)
+    return (.select(query), Self.text(text, variant: count))
+  }
 }
 
 extension Statement {

@@ -17,9 +17,12 @@ final class SessionFunctions: LocalSessionFunctions {
   /// The session clears it when it goes; a weak reference would slow down every retain of the session.
   nonisolated(unsafe) unowned var session: ComputeSession?
   private let firstReadings = Mutex(FirstReadings())
+  private let randomState = Mutex<UInt64?>(nil)
   private let shownTransaction = Atomic<Int64>(0)
 
   func withFirstReadings(_ body: (inout FirstReadings) -> Void) { firstReadings.withLock { body(&$0) } }
+
+  func withRandomState(_ body: (inout UInt64?) -> Void) { randomState.withLock { body(&$0) } }
 
   func noteShown(transactionNumber: Int64) { shownTransaction.store(transactionNumber, ordering: .relaxed) }
 

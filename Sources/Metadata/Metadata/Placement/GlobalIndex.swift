@@ -194,7 +194,7 @@ package struct GlobalIndexes {
     }
   }
 
-  /// The tables with a global index to build or to drop, ascending. Reads the whole catalog.
+  /// The tables with a global index to build or to drop, ascending.
   package var tablesWithWork: [ObjectID] {
     guard image.featureLevel >= FeatureLevel.scaling else { return [] }
     let retiring = image.attachments { $0.globalIndex?.phase == .retiring }.map(\.parentID)

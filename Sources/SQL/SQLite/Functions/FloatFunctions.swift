@@ -89,7 +89,7 @@ enum FloatFunctions {
         throw SQLError(
           .invalidParameterValue, "setseed parameter \(FloatText.text(seed)) is out of allowed range [-1,1]")
       }
-      context.randomState = seed.bitPattern ^ 0x9e37_79b9_7f4a_7c15
+      context.withRandomState? { $0 = seed.bitPattern ^ 0x9e37_79b9_7f4a_7c15 }
       return .text("")
     },
   ]
@@ -137,12 +137,15 @@ enum FloatFunctions {
 
   /// Xorshift after `setseed`; otherwise the system's generator.
   private static func random(_ context: SessionContext) -> Double {
-    guard var state = context.randomState else { return Double.random(in: 0..<1) }
-    state ^= state << 13
-    state ^= state >> 7
-    state ^= state << 17
-    context.randomState = state
-    return Double(state >> 11) / 9_007_199_254_740_992
+    var drawn: UInt64?
+    context.withRandomState? { kept in
+      guard var state = kept else { return }
+      state ^= state << 13
+      state ^= state >> 7
+      state ^= state << 17
+      (kept, drawn) = (state, state)
+    }
+    return drawn.map { Double($0 >> 11) / 9_007_199_254_740_992 } ?? Double.random(in: 0..<1)
   }
 
   private static let trigonometric: [ScalarFunction] = [

@@ -8,6 +8,7 @@ extension RelationAccess {
     self.init(tableID: table.id, name: table.name, tablets: tree.leaves, tabletNames: tree.leafNames)
     guard let filtered else { return }
     (rangeID, keyName, estimate) = (filtered.analysis.relation, filtered.estimates.rowKey?.name, filtered.estimate)
+    findsOneRow = filtered.findsOneRow
     guard image.isDivided(table), case let columns = tree.prunedColumns else { return }
     let builder = KeyRangeBuilder(filtered) { $0.on($0.kind.isPoint ? columns.all : columns.ordered) }
     if !builder.used.isEmpty { pruning = PartitionPruning(tree: tree, ranges: builder.ranges) }

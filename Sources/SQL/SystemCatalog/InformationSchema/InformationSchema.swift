@@ -47,7 +47,8 @@ struct InformationSchema: CatalogPart {
       row($0.schema, $0.name, $0.oid >= 12000 ? "VIEW" : "BASE TABLE", isWritable: false)
     }
       + objects.tables.filter { image.materializedViews[$0.id] == nil }.map {
-        row(names.schemaName($0.schemaID), $0.name, "BASE TABLE", isWritable: true)
+        let type = image.schemas[$0.schemaID]?.session == nil ? "BASE TABLE" : "LOCAL TEMPORARY"
+        return row(names.schemaName($0.schemaID), $0.name, type, isWritable: true)
       }
       + objects.views.map { row(names.schemaName($0.schemaID), $0.name, "VIEW", isWritable: isWritable($0)) }
   }
@@ -59,7 +60,7 @@ struct InformationSchema: CatalogPart {
         rows.append(columnRow(relation.schema, relation.name, position + 1, column.name, column.type, isNullable: true))
       }
     }
-    for table in objects.tables {
+    for table in objects.tables where image.materializedViews[table.id] == nil {
       for (position, column) in zip(table.declaredOrder, table.declaredColumns)
       where objects.isShown(column.name, of: table.id) {
         var row = columnRow(

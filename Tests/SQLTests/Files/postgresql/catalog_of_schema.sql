@@ -46,3 +46,14 @@ DROP TABLE north.b;
 SELECT to_regclass('north.a_x_seq') IS NULL;
 --> [?column? bool]
 --> t
+-- The standard has no materialized views, and its own word for temporary tables.
+CREATE MATERIALIZED VIEW north.m AS SELECT 1 AS one;
+--> SELECT 1
+SELECT count(*) FROM information_schema.columns WHERE table_name = 'm';
+--> [count int8]
+--> 0
+CREATE TEMPORARY TABLE scratch (id int);
+--> CREATE TABLE
+SELECT table_type::text FROM information_schema.tables WHERE table_name = 'scratch';
+--> [table_type text]
+--> LOCAL TEMPORARY

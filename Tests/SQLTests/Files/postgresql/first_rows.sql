@@ -1,112 +1,31 @@
--- The first rows in the order of an index whose keys allow NULL.
-CREATE TABLE task (id int PRIMARY KEY, rank int, due int, size numeric, note int);
+-- SELECT INTO reads only the rows that it needs.
+CREATE TABLE step (id int PRIMARY KEY, part int);
 --> CREATE TABLE
-CREATE INDEX ON task (rank, due, size);
---> CREATE INDEX
-INSERT INTO task SELECT g, nullif(g % 3, 2), CASE WHEN g % 7 > 0 THEN g / 6 END, nullif(g % 4, 0), g FROM generate_series(1, 90) g;
---> INSERT 0 90
-SELECT id FROM task ORDER BY rank, due, size, id LIMIT 3;
---> [id int4]
+INSERT INTO step SELECT g, g / 3 FROM generate_series(1, 30) g;
+--> INSERT 0 30
+CREATE FUNCTION first_part() RETURNS int LANGUAGE plpgsql AS $$DECLARE v int; BEGIN
+  SELECT part INTO v FROM step WHERE id > 8 ORDER BY id; RETURN v; END$$;
+--> CREATE FUNCTION
+SELECT first_part();
+--> [first_part int4]
 --> 3
---> 9
---> 6
-SELECT id FROM task ORDER BY rank, due, size, id LIMIT 7 OFFSET 24;
---> [id int4]
---> 87
---> 90
---> 21
---> 42
---> 63
---> 84
---> 1
-SELECT id FROM task ORDER BY rank DESC, due DESC, size DESC, id DESC LIMIT 5 OFFSET 2;
---> [id int4]
---> 14
---> 77
---> 86
---> 89
---> 80
-SELECT id FROM task ORDER BY rank, due, size, id LIMIT 5 OFFSET 87;
---> [id int4]
---> 14
---> 35
---> 56
-SELECT id FROM task ORDER BY rank, due, size, id LIMIT 0;
---> [id int4]
-SELECT rank, due FROM task WHERE note > 60 ORDER BY rank, due LIMIT 11;
---> [rank int4 | due int4]
---> 0 | 11
---> 0 | 11
---> 0 | 12
---> 0 | 12
---> 0 | 13
---> 0 | 13
---> 0 | 14
---> 0 | 15
---> 0 | NULL
---> 0 | NULL
---> 1 | 10
-SELECT rank, due FROM task WHERE (rank, due) > (0, 13) ORDER BY rank, due LIMIT 4;
---> [rank int4 | due int4]
---> 0 | 14
---> 0 | 15
---> 1 | 0
---> 1 | 0
-SELECT rank, due FROM task WHERE (rank, due) < (1, 1) ORDER BY rank DESC, due DESC LIMIT 7;
---> [rank int4 | due int4]
---> 1 | 0
---> 1 | 0
---> 0 | NULL
---> 0 | NULL
---> 0 | NULL
---> 0 | NULL
---> 0 | 15
-PREPARE page (int, int) AS SELECT rank, due FROM task ORDER BY rank, due LIMIT $1 OFFSET $2;
---> PREPARE
-EXECUTE page(2, NULL);
---> [rank int4 | due int4]
---> 0 | 0
---> 0 | 1
-EXECUTE page(NULL, 88);
---> [rank int4 | due int4]
---> NULL | NULL
---> NULL | NULL
-EXECUTE page(2, -1);
---> ERROR 2201X: OFFSET must not be negative
--- An integer key beside other numbers.
-SELECT count(*) FILTER (WHERE id = 7) AS seven, count(*) FROM task WHERE id IN (7.0, 8.5);
---> [seven int8 | count int8]
---> 1 | 1
-SELECT count(*) FROM task WHERE id < 7.5 AND id > -0.5;
---> [count int8]
---> 7
-SELECT count(*) FROM task WHERE id < 'NaN'::numeric AND id > '-Infinity'::numeric;
---> [count int8]
---> 90
-SELECT count(*) FROM task WHERE id < 'NaN'::float8 AND id > '-Infinity'::float8;
---> [count int8]
---> 90
-SELECT count(*) FROM task WHERE id < 1e40 AND id >= 89.0::float8;
---> [count int8]
---> 2
--- Only the chosen branch of CASE bounds a key.
-PREPARE chosen (int, int) AS SELECT count(*) FROM task WHERE CASE WHEN $1 = 0 THEN true WHEN $1 = 1 THEN id = 9 / $2 ELSE rank = $2 END;
---> PREPARE
-EXECUTE chosen(0, 1);
---> [count int8]
---> 90
-EXECUTE chosen(1, 3);
---> [count int8]
---> 1
-EXECUTE chosen(NULL, 0);
---> [count int8]
---> 30
--- An aggregate belongs to the query whose columns order it.
-SELECT (SELECT string_agg(o.id::text, ',' ORDER BY i.id) FROM task i WHERE i.id < 3) FROM task o WHERE o.id < 3;
---> [string_agg text]
---> 1,1
---> 2,2
-SELECT (SELECT sum(o.id ORDER BY i.id) FROM task i WHERE i.id < 3) FROM task o WHERE o.id < 3;
---> [sum int8]
---> 2
---> 4
+DO $$DECLARE v int; BEGIN SELECT id INTO STRICT v FROM step WHERE part = 2; END$$;
+--> ERROR P0003: query returned more than one row
+DO $$DECLARE v int; BEGIN SELECT id INTO STRICT v FROM step WHERE part = 10; END$$;
+--> DO
+DO $$DECLARE v int; BEGIN SELECT id INTO STRICT v FROM step WHERE part = 2 LIMIT 1; END$$;
+--> DO
+DO $$DECLARE v int; BEGIN SELECT id INTO STRICT v FROM step WHERE part > 1 ORDER BY part FETCH FIRST ROW WITH TIES; END$$;
+--> ERROR P0003: query returned more than one row
+DO $$DECLARE v int; BEGIN SELECT id INTO STRICT v FROM step LIMIT 0; END$$;
+--> ERROR P0002: query returned no rows
+DO $$DECLARE v int; BEGIN SELECT 100 / (5 - g) INTO v FROM generate_series(1, 9) g; END$$;
+--> DO
+DO $$DECLARE v int; BEGIN LOOP
+  SELECT id INTO v FROM step WHERE id < 20 ORDER BY id; EXIT WHEN v IS NULL;
+  DELETE FROM step WHERE id = v;
+  END LOOP; END$$;
+--> DO
+SELECT min(id) FROM step;
+--> [min int4]
+--> 20

@@ -63,3 +63,28 @@ SELECT id FROM job WHERE pg_try_advisory_xact_lock(id) AND claim(id) ORDER BY id
 SELECT currval('claims');
 --> [currval int8]
 --> 2
+-- The order may also be that of a subquery.
+BEGIN;
+--> BEGIN
+SELECT id FROM (SELECT id FROM job ORDER BY id DESC) s WHERE pg_try_advisory_xact_lock(id) LIMIT 2;
+--> [id int4]
+--> 4999
+--> 5000
+SELECT id FROM held ORDER BY id;
+--> [id int4]
+--> 4999
+--> 5000
+ROLLBACK;
+--> ROLLBACK
+BEGIN;
+--> BEGIN
+WITH ready AS (SELECT id FROM job WHERE state = 'ready' ORDER BY -id)
+  UPDATE job SET state = 'running' WHERE id = (SELECT id FROM ready WHERE pg_try_advisory_xact_lock(id) LIMIT 1) RETURNING id;
+--> [id int4]
+--> 5000
+--> UPDATE 1
+SELECT id FROM held ORDER BY id;
+--> [id int4]
+--> (2500 rows, SHA-256 9903ccd1f4854e30)
+ROLLBACK;
+--> ROLLBACK
