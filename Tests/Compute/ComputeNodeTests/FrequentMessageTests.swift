@@ -102,7 +102,7 @@ struct FrequentMessageTests {
     let fragment = ShardFragment(.query, tablets: [], sql: "")
     let request = ShardRequest(
       shardID: ShardID(rawValue: 1), metadataIndex: 0, fragments: [], session: ShardSession(wire: .init()))
-    #expect(Mirror(reflecting: fragment).children.count == 26, "compare the new field in isLike")
+    #expect(Mirror(reflecting: fragment).children.count == 27, "compare the new field in isLike")
     #expect(Mirror(reflecting: request).children.count == 29, "send the new field in SeriesPlan.swift")
   }
 
