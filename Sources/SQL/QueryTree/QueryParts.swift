@@ -12,6 +12,8 @@ package struct QueryParts {
   package private(set) var mayChangeSession = false
   /// Whether FROM has a function that returns one row.
   package private(set) var hasSingleRows = false
+  /// Whether FROM has a set-returning function or a WITH query.
+  package private(set) var makesRows = false
   package private(set) var hasRowOrder = false
   package private(set) var hasLimit = false
 
@@ -33,7 +35,7 @@ package struct QueryParts {
       case .subquery where rangeTable[id].isIsland: if !parts.islands.contains(id) { parts.islands.append(id) }
       case .subquery: if !parts.subqueries.contains(id) { parts.subqueries.append(id) }
       case .single: parts.hasSingleRows = true
-      default: break
+      default: parts.makesRows = true
       }
     }
     walker.onExpression = { expression in

@@ -28,6 +28,11 @@ extension SQLType {
 }
 
 extension FunctionSignature {
+  /// Whether it tells a time that moves on within a transaction.
+  package var readsClock: Bool {
+    argumentTypes.isEmpty && (name == "statement_timestamp" || name == "clock_timestamp" || name == "timeofday")
+  }
+
   /// Whether it compares stored values by SQLite's own operator, so that indexes can be used.
   package var isNativeComparison: Bool {
     guard case .inline(let text) = implementation else { return false }

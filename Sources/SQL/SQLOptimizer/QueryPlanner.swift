@@ -69,7 +69,9 @@ package final class QueryPlanner {
       plan.distributed.append(try distributed(by: withoutIslands).plan)
     }
     plan.estimate = QueryEstimates(shards: shards(rangeTable)).estimate(query)
-    plan.needsNoLimit = query.hasOneRowAtMost || !relations.isEmpty && relations.allSatisfy { $0.findsOneRow }
+    plan.needsNoLimit =
+      query.hasOneRowAtMost
+      || !relations.isEmpty && !parts.makesRows && parts.virtuals.isEmpty && relations.allSatisfy { $0.findsOneRow }
     if !parts.mayChangeSession { plan.sessionExpressions = relations.flatMap(\.sessionExpressions) }
     if relations.count == 1, !relations[0].searches.isEmpty, let id = parts.tables.first {
       plan.covered = entries(id)?.covered(plan, columns: parts.usedColumns[id] ?? [], addsOrder: keepsScanOrder)

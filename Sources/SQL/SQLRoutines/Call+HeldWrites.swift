@@ -102,7 +102,7 @@ extension Call {
       return nil
     }
     held = nil
-    let answer = try host.ask(.runWithQuery(writes.statement, writes.runs, query: query))
+    let answer = try host.ask(.runTogether(writes.statement, writes.runs, query: query))
     guard !answer.runsTogether else { return answer }
     (held, sentAlone[writes.number]) = (writes, HeldWrites.aloneAfterFailure)
     return nil

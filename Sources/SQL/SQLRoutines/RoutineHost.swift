@@ -21,10 +21,9 @@ package protocol RoutineHost: AnyObject {
 /// What only the session can do.
 package enum RoutineRequest: Sendable {
   case run(NestedStatement)
-  /// Runs a write with each of the values. Unless the answer says `runsTogether`, nothing is written.
-  case runTogether(NestedStatement, [[StoredValue]])
-  /// The same in one request with the query after them, whose answer it is.
-  case runWithQuery(NestedStatement, [[StoredValue]], query: NestedStatement)
+  /// Runs a write with each of the values. Unless the answer says `runsTogether`, nothing is written. A query goes in the same
+  /// request, after the writes, and the answer has its rows.
+  case runTogether(NestedStatement, [[StoredValue]], query: NestedStatement? = nil)
   case notice(level: String, SQLError)
   case warnOfClock(ClockLiteral, routine: ObjectID)
   /// The answer's count is the savepoint's number.

@@ -21,7 +21,6 @@ extension SQLWriter {
   /// A queue's query, which tries the advisory locks of its rows in their order until it has enough; nil for other queries. SQLite
   /// would lock all rows before it sorts them.
   mutating func selectTryingLocksLast(_ given: Select, _ query: Query) throws(SQLError) -> SQLText? {
-    if place == .compute, given.condition?.triesAdvisoryLock == true { sortsSourcesFirst = true }
     guard place == .compute, query.limit != nil, !query.orderBy.isEmpty, given.distinct == .no, !given.isGrouped,
       !given.hasWindows, let conjuncts = given.condition?.conjuncts,
       let first = conjuncts.firstIndex(where: \.triesAdvisoryLock),
@@ -117,7 +116,7 @@ extension SQLWriter {
 }
 
 extension TypedExpression {
-  fileprivate var triesAdvisoryLock: Bool {
+  var triesAdvisoryLock: Bool {
     contains(intoQueries: false) {
       if case .call(let call) = $0 { call.signature.name.hasPrefix("pg_try_advisory_") } else { false }
     }

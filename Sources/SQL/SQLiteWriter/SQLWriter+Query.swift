@@ -64,6 +64,7 @@ extension SQLWriter {
     }
     if let select = testingJoinedRows(select) { return try self.select(select, query.with(select)) }
     notePadding(of: select)
+    if place == .compute, select.condition?.triesAdvisoryLock == true { sortsSourcesFirst = true }
     if let text = try selectTryingLocksLast(select, query) { return text }
     if let text = try selectWithLateTargets(select, query) { return text }
     if let text = try selectWithCostlyTargets(select, query) { return text }

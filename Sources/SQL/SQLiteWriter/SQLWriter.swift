@@ -35,8 +35,6 @@ package struct SQLWriter {
   package var inlinesConstants = false
   /// Constants beyond this number are written into the SQL.
   private static let maximumParameters = 30_000
-  /// The functions whose values change within a transaction, only because time passes.
-  private static let clocks: Set = ["statement_timestamp", "clock_timestamp", "timeofday"]
   private var hasWrittenClock = false
   /// Tables that are read through a subquery: see `UnindexedLookups`.
   var lookups: [Int: Lookup] = [:]
@@ -180,7 +178,7 @@ package struct SQLWriter {
     case .parameter(let number, _): return parameter(.parameter(number))
     case .column(let relation, let index, _): return try columnValue(relation, index)
     case .call(let call):
-      if call.arguments.isEmpty, Self.clocks.contains(call.signature.name) { hasWrittenClock = true }
+      if call.signature.readsClock { hasWrittenClock = true }
       if call.type.isPadded, call.signature.name == TrailingBlanks.trimming, let plain = neverPadded(call.arguments[0])
       {
         return try self.expression(plain)

@@ -35,11 +35,7 @@ struct RoutineRequests {
           try await run(statement, within: scope)
         }
       }
-    case .runTogether(let statement, let runs):
-      return try await transaction.reading(newest: false) { () throws(SQLError) in
-        try await run(statement, together: runs, within: scope)
-      }
-    case .runWithQuery(let statement, let runs, let query):
+    case .runTogether(let statement, let runs, let query):
       return try await transaction.reading(newest: false) { () throws(SQLError) in
         try await run(statement, together: runs, before: query, within: scope)
       }

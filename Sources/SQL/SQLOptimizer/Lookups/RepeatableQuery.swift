@@ -4,7 +4,6 @@ import SQLTypes
 ///
 /// Dry runs skip the result's volatile columns. Any other volatile call must have no effect, and is replayed (`RecordedCalls`).
 struct RepeatableQuery {
-  private static let clocks: Set<String> = ["clock_timestamp", "timeofday"]
   private static let isFinal = FunctionSignature(
     kind: .function, name: "pg_lookups_done", argumentTypes: [], resultType: .bool, isStrict: false,
     implementation: .sqlite("pg_lookups_done"))
@@ -46,7 +45,7 @@ struct RepeatableQuery {
         return nil
       }
       // All calls of a clock share one number, so that its values never go back.
-      let isClock = Self.clocks.contains(name)
+      let isClock = call.signature.readsClock
       replayedSites[ObjectIdentifier(call.site)] = isClock ? volatile.firstIndex { $0.signature.name == name } : place
       readsClock = readsClock || isClock
     }

@@ -138,6 +138,13 @@ package struct ConditionAnalysis {
     if value.type.oid == SQLType.timestamptz.oid, key.type.oid != value.type.oid { return localTime(key, name, value) }
     let kind: KeyCondition.Kind =
       name == "=" ? .equal : name.hasPrefix(">") ? .lower(isStrict: name == ">") : .upper(isStrict: name == "<")
+    if let mixed = ComparisonOperators.mixedDates.first(where: {
+      $0.narrow.oid == value.type.oid && $0.wide.oid == key.type.oid
+    }), !call.isRoutine {
+      let bound = TypedExpression.inline(
+        "\(mixed.conversion)($1)", [value], key.type, isStable: mixed.wide == .timestamptz)
+      return own(key, kind, [bound], .call(call))
+    }
     if name != "=", let language = call.signature.language, key.unwrapped.type.sqliteCollation == nil {
       let collation = language.sqliteLanguageName
       return [

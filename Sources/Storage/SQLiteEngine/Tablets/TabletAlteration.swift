@@ -77,7 +77,7 @@ struct TabletAlteration {
     statements += trees.map(\.creation)
     var refusals: [TabletPart: String] = [:]
     // A text that SQLite cannot parse would damage the schema, so it is prepared first.
-    var refusal = try connection.refusal(of: TabletSchema.tableStatement(Self.trial, table, indexes: indexes))
+    var refusal = try connection.attempt([TabletSchema.tableStatement(Self.trial, table, indexes: indexes)])
     if refusal == nil { refusal = try connection.attempt(statements + [TabletSchema.trialStatement(id)]) }
     if let refusal {
       refusals[.table] = refusal.error.message

@@ -108,15 +108,6 @@ extension TabletConnection {
     }
   }
 
-  /// Why SQLite refuses the text of a statement, which does not run; nil: it does not.
-  func refusal(of statement: String) throws(EngineFailure) -> EngineFailure? {
-    do { _ = try prepare(statement) } catch {
-      guard error.isRefusal else { throw error }
-      return error
-    }
-    return nil
-  }
-
   /// Stores, within a transaction, why a definition was refused.
   func note(_ reason: String, _ part: TabletPart) throws(EngineFailure) {
     try run("CREATE TABLE IF NOT EXISTS _kunlog_refusal (part INTEGER PRIMARY KEY, reason TEXT)")

@@ -1,6 +1,6 @@
 /// The six comparison operators for each pair of types that PostgreSQL can compare. If SQLite orders the stored values
 /// correctly, its own operator is used, so that its indexes apply.
-enum ComparisonOperators {
+package enum ComparisonOperators {
   private static let operators = ["=", "<>", "<", "<=", ">", ">="]
 
   /// Types whose stored form SQLite orders like PostgreSQL orders the values (text by code point, collation "C").
@@ -18,13 +18,10 @@ enum ComparisonOperators {
   /// Types that only have `=` and `<>`.
   private static let nativeEquality: [(SQLType, SQLType)] = [(.xid, .xid), (.xid, .int4), (.cid, .cid)]
 
-  /// Pairs of different date types: the SQL that converts each side to the common type.
-  private static let mixedDates: [(SQLType, SQLType, String, String)] = [
-    (.date, .timestamp, "pg_date_compared($1)", "$2"), (.timestamp, .date, "$1", "pg_date_compared($2)"),
-    (.date, .timestamptz, "pg_date_compared_tz($1)", "$2"),
-    (.timestamptz, .date, "$1", "pg_date_compared_tz($2)"),
-    (.timestamp, .timestamptz, "pg_timestamp_to_timestamptz($1)", "$2"),
-    (.timestamptz, .timestamp, "$1", "pg_timestamp_to_timestamptz($2)"),
+  /// Pairs of different date types, and the function that converts the first to the second for a comparison.
+  package static let mixedDates: [(narrow: SQLType, wide: SQLType, conversion: String)] = [
+    (.date, .timestamp, "pg_date_compared"), (.date, .timestamptz, "pg_date_compared_tz"),
+    (.timestamp, .timestamptz, "pg_timestamp_to_timestamptz"),
   ]
 
   /// All operators.
@@ -32,9 +29,9 @@ enum ComparisonOperators {
     var all: [FunctionSignature] = []
     for name in operators {
       for (left, right) in native { all.append(comparison(name, left, right, "($1 \(name) $2)")) }
-      for (left, right, first, second) in mixedDates {
-        let hasZone = left == .timestamptz || right == .timestamptz
-        all.append(comparison(name, left, right, "(\(first) \(name) \(second))", stable: hasZone))
+      for (narrow, wide, conversion) in mixedDates {
+        all.append(comparison(name, narrow, wide, "(\(conversion)($1) \(name) $2)", stable: wide == .timestamptz))
+        all.append(comparison(name, wide, narrow, "($1 \(name) \(conversion)($2))", stable: wide == .timestamptz))
       }
       // The scales of the bounds come last and do not matter.
       all.append(comparison(name, .numrange, .numrange, "(pg_numrange_key($1) \(name) pg_numrange_key($2))"))
