@@ -67,10 +67,13 @@ let linking: [LinkerSetting] = [
 /// is compiled for it, so that the tests, which cannot be linked in this way, can share all others.
 let staticLibraries = "-static-stdlib"
 
+/// PostgreSQL's grammar, which tools/grammar builds. The system may have another version under the same name.
+let grammar = LinkerSetting.unsafeFlags(["-Xlinker", "\(Context.packageDirectory)/.build/grammar/libpg_query.a"])
+
 /// A target of this package. `settings` are for the optimized build, and `quick` for the other.
 func target(
   _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = [],
-  quick: [SwiftSetting] = unoptimized
+  quick: [SwiftSetting] = unoptimized, linking: [LinkerSetting] = []
 ) -> Target {
   let isCovered = covered.contains(name)
   return .target(
@@ -78,7 +81,7 @@ func target(
     swiftSettings: strict + steadyInterface
       + (isQuick ? quick + wholeInterface : unchecked + movableFunctions + settings)
       + (isCovered ? inRelease("-profile-generate", "-profile-coverage-mapping") : []),
-    linkerSettings: isCovered ? [.unsafeFlags(["-profile-generate"])] : [])
+    linkerSettings: linking + (isCovered ? [.unsafeFlags(["-profile-generate"])] : []))
 }
 
 /// The tests of a target.
@@ -281,7 +284,7 @@ let package = Package(
       "SQL",
       [
         target("SQLTree", ["SQLTypes"], optimizedForSize),
-        target("SQLParser", ["SQLTree", "SQLTypes", "CPgQuery"], optimizedForSize),
+        target("SQLParser", ["SQLTree", "SQLTypes", "CPgQuery"], optimizedForSize, linking: [grammar]),
         target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"], optimizedForSize),
         target("CatalogLists", [], unoptimized),
         target(
@@ -320,9 +323,9 @@ let package = Package(
         .systemLibrary(name: "CICU", providers: [.apt(["libicu-dev"])]),
         .systemLibrary(name: "CPCRE2", providers: [.apt(["libpcre2-dev"])]),
         .systemLibrary(name: "CStemmer", providers: [.apt(["libstemmer-dev"])]),
-        .systemLibrary(name: "CPgQuery", providers: [.apt(["libpg-query-dev"])]),
+        .systemLibrary(name: "CPgQuery"),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-        tests("SQLParserTests", ["SQLParser"]),
+        tests("SQLParserTests", ["SQLParser", "SQLTree"]),
         tests(
           "SQLPlanTests",
           [
@@ -550,8 +553,9 @@ let package = Package(
             "AccessControl", "AuditFiles", "Cancellation", "CatalogAccess", "ChangeStreams", "ClientConnections",
             "ClusterTransactions", "Definitions", "EventLoop", "Execution", "LocalSQL", "Maintenance", "Metadata",
             "MetadataClient", "Metrics", "MySQLDefinitions", "MySQLSessions", "OperationsWire", "Passwords",
-            "PostgresSessions", "PreparedStatements", "ProtocolOperations", "RPC", "SQLCatalog", "SQLTypes", "SQLite",
-            "SessionCore", "ShardClient", "SystemViews", "UtilityCommands", logging,
+            "PostgresSessions", "PreparedStatements", "ProtocolOperations", "RPC", "SQLCatalog", "SQLParser",
+            "SQLTypes",
+            "SQLite", "SessionCore", "ShardClient", "SystemViews", "UtilityCommands", logging,
           ], unspecialized),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),

@@ -52,7 +52,9 @@ enum Wrapper: String, CaseIterable {
       _ = try client.run("DEALLOCATE \(name)")
       return answer
     case .with:
-      guard ["insert", "update", "delete"].contains(verb), hasRows || !outline.contains("returning") else { return nil }
+      guard ["insert", "update", "delete", "merge"].contains(verb), hasRows || !outline.contains("returning") else {
+        return nil
+      }
       let rows = try client.run("WITH wrapped AS (\(sql)) SELECT\(hasRows ? " * FROM wrapped" : "")", like: sql)
       return hasRows ? rows.withTag(of: expected) : rows.error(or: expected)
     case .copy:
@@ -96,7 +98,7 @@ extension Answer {
   }
 
   private var tag: String? {
-    lines.last.flatMap { $0.wholeMatch(of: #/(INSERT 0|UPDATE|DELETE) \d+/#) == nil ? nil : $0 }
+    lines.last.flatMap { $0.wholeMatch(of: #/(INSERT 0|UPDATE|DELETE|MERGE) \d+/#) == nil ? nil : $0 }
   }
 
   fileprivate var rowCount: Int? {

@@ -21,6 +21,7 @@ import PreparedStatements
 import ProtocolOperations
 import RPC
 import SQLCatalog
+import SQLParser
 import SQLTypes
 import SessionCore
 import ShardClient
@@ -169,6 +170,7 @@ package final class ComputeNode {
   /// Returns once clients are served: the node has read the catalog and the log has its address. Waits while the
   /// metadata log cannot be reached.
   package func start() async throws {
+    if let reason = SQLParser.mismatch() { throw SQLError(.internalError, reason) }
     server.health.set("", .notServing)
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
     host.activity.counters = { [weak self] in self?.listener?.status ?? [:] }

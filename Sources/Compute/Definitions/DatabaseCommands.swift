@@ -57,6 +57,7 @@ struct DatabaseCommands {
     let language = order.flatMap {
       session.image.featureLevel >= FeatureLevel.applications ? Planner.collation($0, true) : nil
     }
+    if let language { try session.state.planner().checkLevel(of: language) }
     let locale: [DatabaseLocale?] = [
       classes.map { .characterClasses($0) }, language == nil ? nil : order.map { .collate($0) },
       language.map { .collation($0.oid) },

@@ -59,9 +59,10 @@ extension DefinitionCommands {
 
   /// ALTER TABLE takes views, indexes and sequences too, as long as it does what they allow.
   private func checkKind(_ relation: Relation, _ statement: AlterObjectStatement) throws(SQLError) {
-
     let article = statement.kind == .index ? "an" : "a"
-    guard statement.kind.rawValue == relation.kindWords || statement.kind == .table else {
+    let isMaterialized = session.image.materializedViews[relation.id] != nil
+    let kind = isMaterialized ? .materializedView : AlterObjectStatement.Kind(rawValue: relation.kindWords)
+    guard statement.kind == .table || statement.kind == kind else {
       throw SQLError(.wrongObjectType, "\"\(relation.name)\" is not \(article) \(statement.kind.rawValue)")
     }
     try session.catalog.checkOwner(of: relation)
@@ -91,6 +92,14 @@ extension DefinitionCommands {
     }
     guard case .constraintName(let constraint, let newName) = change else { return }
     let (image, id) = (session.image, relation.id)
+    if let columns = image.tables[id].map({ ColumnConstraints(table: $0, image: image) }),
+      let column = columns.column(constrainedBy: constraint, session.state.settings.version)
+    {
+      try session.requireLevel(FeatureLevel.postgreSQL18, for: "the name of a NOT NULL constraint")
+      let commands = columns.recording([.init(name: newName, kind: .notNull)], of: column)
+      if !commands.isEmpty { try await session.append(commands) }
+      return
+    }
     try await session.append(
       [.alterTable(id, [.renameConstraint(constraint, to: newName)])]
         + image.marking(

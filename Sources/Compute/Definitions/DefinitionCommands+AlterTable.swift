@@ -13,9 +13,11 @@ import TabletSQL
 /// ALTER TABLE.
 extension DefinitionCommands {
   func alterTable(
-    _ statement: AlterTableStatement, text: String, _ scope: StatementScope
+    _ written: AlterTableStatement, text: String, _ scope: StatementScope
   ) async throws(SQLError) {
-    guard try session.catalog.optionalRelation(statement.name) != nil || !statement.ifExists else {
+    let found = try session.catalog.optionalRelation(written.name)
+    let statement = try written.withPlainNotNull(for: found, session.image, session.state.settings.version)
+    guard found != nil || !statement.ifExists else {
       session.report(.skipped(.missingRelation(statement.name.name)))
       return
     }

@@ -47,7 +47,8 @@ extension DefinitionCommands {
     switch tree {
     case .alterTable(let statement):
       Claim(names: [statement.name], mode: statement.actions.map(mode).max() ?? .shareUpdateExclusive, isOnline: true)
-    case .alterObject(let statement) where [.table, .view].contains(statement.kind): Claim(names: [statement.name])
+    case .alterObject(let statement) where [.table, .view, .materializedView].contains(statement.kind):
+      Claim(names: [statement.name])
     case .createIndex(let statement): Claim(names: [statement.table], mode: .share, isOnline: true)
     case .truncate(let names, _, _): Claim(names: names, privilege: .truncate)
     case .reorganize(let statement):

@@ -38,7 +38,7 @@ extension DefinitionCommands {
     guard let view = session.image.materializedViews[table.id] else {
       throw SQLError(.featureNotSupported, "\"\(table.name)\" is not a materialized view")
     }
-    try session.catalog.checkOwner(of: .table(table), kind: "materialized view")
+    try session.catalog.checkMayMaintain(table, kind: "materialized view")
     let schema = session.image.schemas[table.schemaID]?.name ?? "public"
     session.transactions.beginImplicitly()
     session.admission.filledView = table.id

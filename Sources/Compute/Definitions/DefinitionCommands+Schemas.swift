@@ -67,7 +67,7 @@ extension DefinitionCommands {
     switch statement.object {
     case .table(let name):
       let table = try session.catalog.table(name)
-      try session.catalog.checkOwner(of: .table(table))
+      try session.catalog.checkMayMaintain(table)
       if statement.command == "REINDEX" {
         try await InlinedFunctions(session: session).reindex(session.image.indexes(of: table.id))
       }
@@ -102,7 +102,7 @@ extension DefinitionCommands {
     let image = session.image
     let tables = image.tables.values.filter { isMeant($0) && image.isShared($0.id) }
     try await session.lockCommands.take(tables.map { TableLock($0.id, statement.lockMode) }, .passive)
-    let own = tables.filter { (try? session.catalog.checkOwner(of: .table($0))) != nil }
+    let own = tables.filter { (try? session.catalog.checkMayMaintain($0)) != nil }
     try await InlinedFunctions(session: session).reindex(own.flatMap { image.indexes(of: $0.id) })
   }
 }

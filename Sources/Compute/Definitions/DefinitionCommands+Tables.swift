@@ -13,8 +13,10 @@ import Settings
 extension DefinitionCommands {
   func createTable(_ statement: CreateTableStatement, text: String) async throws(SQLError) {
     let hasExclusions = statement.constraints.contains { if case .exclusion = $0.kind { true } else { false } }
-    let hasOwnChecks = (statement.columns.flatMap(\.constraints) + statement.constraints).contains(where: \.isNoInherit)
-    guard hasExclusions || hasOwnChecks || !statement.parents.isEmpty else {
+    let hasProperties = (statement.columns.flatMap(\.constraints) + statement.constraints).contains {
+      $0.isNoInherit || $0.hasColumnProperty
+    }
+    guard hasExclusions || hasProperties || !statement.parents.isEmpty else {
       return try await create(statement, text: text)
     }
     try await session.atomically { () throws(SQLError) in try await create(statement, text: text) }
@@ -52,6 +54,17 @@ extension DefinitionCommands {
       statement.parents, of: schema, isPartitioned: statement.partitionBy != nil, text: text)
     let inherited = try inheritance.merge(columnsOf: parents, into: &draft)
     try addGenerated(statement.columns, to: &draft, text: text)
+    for (name, constraints) in statement.columnConstraints.dropFirst(statement.columns.count) {
+      try constraints[0].checkIsInherited()
+      if let place = draft.columns.firstIndex(where: { $0.name == name }) {
+        draft.columns[place].isNotNull = true
+      } else {
+        guard let column = parent?.columns.first(where: { $0.name == name }) else {
+          throw SQLError.missingColumn(name, of: draft.name)
+        }
+        draft.columns.append(ColumnDraft(name: name, type: column.type, isNotNull: true))
+      }
+    }
     guard !draft.columns.isEmpty || parent != nil else {
       throw SQLError(.featureNotSupported, "tables without columns are not supported")
     }
@@ -116,7 +129,12 @@ extension DefinitionCommands {
     let own = (session.image.tables[id]?.checks ?? []).filter { copied.ownChecks.contains($0.expression) }.flatMap {
       session.image.marking(check: $0.name, of: id, isInherited: false)
     }
-    if !own.isEmpty { try await session.append(own) }
+    let properties = statement.columnConstraints.flatMap { column, constraints in
+      session.image.tables[id].map {
+        ColumnConstraints(table: $0, image: session.image).recording(constraints, of: column)
+      } ?? []
+    }
+    if !own.isEmpty || !properties.isEmpty { try await session.append(own + properties) }
     for constraint in statement.constraints {
       guard case .exclusion(let index) = constraint.kind, let table = session.image.tables[id] else { continue }
       let draft = try exclusion(
@@ -277,7 +295,9 @@ extension DefinitionCommands {
     for constraint in declaration.constraints {
       switch constraint.kind {
       case .null: isNull = true
-      case .notNull: column.isNotNull = true
+      case .notNull:
+        try constraint.checkIsInherited()
+        column.isNotNull = true
       default: try apply(constraint, to: &column, &draft, text: text)
       }
     }
@@ -343,8 +363,9 @@ extension DefinitionCommands {
       draft.keys.append(key(constraint, columns: [column.name]))
       if case .primaryKey = constraint.kind { column.isNotNull = true }
     case .check: break
-    case .null, .notNull: break
+    case .null, .notNull, .notNullColumn: break
     case .generated:
+      if constraint.isVirtual { try session.requireLevel(FeatureLevel.postgreSQL18, for: "a virtual generated column") }
       guard !column.isGenerated else {
         throw SQLError(
           .syntaxError,

@@ -109,7 +109,7 @@ struct DefinitionCommands {
     case .publication(let statement): try await PublicationCommands(session: session, text: command.text).run(statement)
     case .statistics(let statement): try await StatisticsCommands(session: session, statement: statement).run()
     case .storeSetting(let role, let database, let change):
-      try await storeSetting(change, role: role, database: database)
+      try await StoredSettingCommands(session: session).run(change, role: role, database: database)
     case .comment(let statement): try await comment(statement, text: command.text)
     case .createDatabase(let name, let options):
       try await DatabaseCommands(session: session).create(name, options, text: command.text, scope)

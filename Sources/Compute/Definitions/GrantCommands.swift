@@ -16,6 +16,13 @@ struct GrantCommands {
     var statement = written
     try session.requireLevel(FeatureLevel.privileges, for: statement.commandName)
     if statement.kind == .role, case .named(let names) = statement.objects {
+      for member in try statement.grantees.map(roles.grantee)
+      where statement.inherits == !session.image.inherits(member.id) {
+        throw SQLError(
+          .featureNotSupported,
+          "a membership whose INHERIT differs from that of role \"\(member.name)\" is not supported",
+          hint: "Use ALTER ROLE … INHERIT or NOINHERIT, which holds for all its memberships.")
+      }
       return try await roles.setMembership(
         of: statement.grantees, in: names.map(\.name), isGrant: statement.isGrant, hasOption: statement.hasOption)
     }
@@ -114,6 +121,11 @@ struct GrantCommands {
   {
     var all: [PrivilegeScope: Privileges] = [:]
     let target = session.image.privilegeTarget(id) ?? .table
+    let isMaintained =
+      !statement.isGrant && session.image.grants[id]?.contains { $0.privileges.contains(.maintain) } == true
+    let withMaintain =
+      session.image.featureLevel >= FeatureLevel.postgreSQL18
+      && (session.state.settings.version >= .v17 || isMaintained)
     for item in statement.privileges.isEmpty ? [.init(name: "")] : statement.privileges {
       let columns = try item.columns.map { name throws(SQLError) in
         guard let scope = session.image.scope(ofColumn: name, of: id) else {
@@ -122,7 +134,10 @@ struct GrantCommands {
         return scope
       }
       for scope in columns.isEmpty ? [whole] : columns {
-        guard let privileges = item.name.isEmpty ? scope.all(on: target) : Privileges(word: item.name) else {
+        guard
+          let privileges = item.name.isEmpty
+            ? scope.all(on: target, withMaintain: withMaintain) : Privileges(word: item.name)
+        else {
           throw SQLError(.syntaxError, "unrecognized privilege type \"\(item.name)\"")
         }
         all[scope, default: []].formUnion(privileges)

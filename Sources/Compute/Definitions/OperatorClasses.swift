@@ -31,7 +31,9 @@ enum OperatorClasses {
   }
 
   private static let distances = Dictionary(
-    uniqueKeysWithValues: ["l2", "ip", "cosine", "l1"].map { ("vector_\($0)_ops", [SQLType.vector]) })
+    uniqueKeysWithValues: ["l2", "ip", "cosine", "l1"].flatMap {
+      [("vector_\($0)_ops", [SQLType.vector]), ("halfvec_\($0)_ops", [SQLType.halfvec])]
+    })
 
   /// Classes that are not a type's default, by the index's kind.
   private static let others: [String: [String: [SQLType]]] = [

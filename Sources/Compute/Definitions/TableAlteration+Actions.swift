@@ -31,6 +31,9 @@ extension TableAlteration {
       let column = try column(name)
       if isNotNull, !column.isNotNull { require(.notNull(name)) }
       try add(.setNotNull(name, isNotNull))
+      for command in isNotNull ? ColumnConstraints(table: table, image: after).keepingName(of: name) : [] {
+        try add(command)
+      }
     case .dropExpression(let name, let ifExists):
       guard try column(name).isGenerated else {
         let message = "column \"\(name)\" of relation \"\(table.name)\" is not a stored generated column"
@@ -129,12 +132,17 @@ extension TableAlteration {
     let standard = isVolatile ? nil : column.defaultExpression ?? column.type.domainDefault
     addedValues[table.attributeCount] = planner.assignment(
       of: standard.map(StoredExpression.enclosed) ?? "NULL", to: column.type.withoutDomain)
+    try addProperties(declaration.constraints, of: name)
     for constraint in declaration.constraints {
       switch constraint.kind {
       case .primaryKey, .unique, .check, .foreignKey: dependent.append(constraint.of(column: name))
       default: break
       }
     }
+  }
+
+  func addProperties(_ constraints: [ConstraintDeclaration], of column: String) throws(SQLError) {
+    for command in ColumnConstraints(table: table, image: after).recording(constraints, of: column) { try add(command) }
   }
 
   /// The new column's value for existing rows, and whether each row gets its own.

@@ -35,6 +35,7 @@ extension TableAlteration {
       if !constraint.isNotValid { require(.check(added.name)) }
     case .primaryKey(let columns), .unique(let columns): try await addKey(definitions.key(constraint, columns: columns))
     case .foreignKey(let key): try await addForeignKey(key, constraint)
+    case .notNullColumn(let column): try addProperties([constraint], of: column)
     case .exclusion(let statement):
       let known = Set(after.indexes(of: id).map(\.id))
       try add(.createIndex(try definitions.exclusion(statement, constraint, on: table, planner, text: text)))

@@ -42,6 +42,9 @@ struct TypeCommands {
     case .createDomain(let name, let declaration): try await createDomain(name, declaration, text: text)
     case .alterDomain(let name, let change): try await alterDomain(name, change, text: text)
     case .createComposite(let name, let columns): try await createComposite(name, columns, text: text)
+    case .createRange(let name, let subtype):
+      try session.requireLevel(FeatureLevel.postgreSQL18, for: "a range type")
+      try await create(name, .range(subtype: session.state.planner().resolve(subtype, text: text).base))
     case .alterAttributes(let name, let changes): try await alterAttributes(name, changes, text: text)
     }
   }
@@ -141,6 +144,9 @@ struct TypeCommands {
     try await self.change(name) { (type) throws(SQLError) in
       if isDomain { try checkIsDomain(type) }
       switch change {
+      // Stored expressions call its constructor by name.
+      case .name where type.isRange, .schema where type.isRange:
+        throw SQLError(.featureNotSupported, "renaming or moving a range type is not supported")
       case .name(let new): type.name = new
       case .schema(let schema):
         type.schemaID = try session.catalog.allowedSchema(RelationName(schema: schema, name: type.name)).id
@@ -221,4 +227,8 @@ struct TypeCommands {
       try await alteration.record()
     }
   }
+}
+
+extension TypeDefinition {
+  fileprivate var isRange: Bool { if case .range = kind { true } else { false } }
 }

@@ -44,7 +44,6 @@ final class LocalConnection {
       database = try SQLiteDatabase(.memory)
       try database.execute("PRAGMA temp_store = FILE; PRAGMA cache_size = \(-Self.sortBytes / 1024)")
       session = SessionContext()
-      session.version = "PostgreSQL \(SettingTable.serverVersion) (Kunlog)"
       session.unusedSettings = SettingTable.unusedDefaults
       current.connection = self
       try PostgresFunctions.register(on: database, context: session)

@@ -12,6 +12,12 @@ extension CatalogLookup {
     }
   }
 
+  /// For VACUUM, ANALYZE, REINDEX, CLUSTER and REFRESH.
+  package func checkMayMaintain(_ table: TableDefinition, kind: String? = nil) throws(SQLError) {
+    guard !session.image.privileges(of: session.roleID, on: table.id).contains(.maintain) else { return }
+    try checkOwner(of: .table(table), kind: kind)
+  }
+
   /// An index belongs to the owner of its table. A grant on all of a schema can count as ownership: see
   /// `PrivilegeScope.contents`.
   package func checkOwner(of relation: Relation, kind: String? = nil) throws(SQLError) {
@@ -147,7 +153,9 @@ extension CatalogLookup {
   package func name(of id: ObjectID) -> String {
     let image = session.image
     let ofMember = image.relation(id)?.name ?? image.functions[id]?.name ?? image.types[id]?.name
-    if ofMember == nil, SystemRelations.isRestricted(id), let system = SystemRelations.relation(oid: id.rawValue) {
+    if ofMember == nil, SystemRelations.isRestricted(id),
+      let system = SystemRelations.of(.v15).relation(oid: id.rawValue)
+    {
       return system.name
     }
     return ofMember ?? image.schemas[id]?.name ?? image.databases[id]?.name ?? "\(id)"

@@ -20,7 +20,7 @@ extension CatalogLookup {
           .warning(.warning, "skipping \"\(name.name)\" --- cannot \(verb) non-tables or special system tables"))
         continue
       }
-      if owns(table) {
+      if mayMaintain(table) {
         tables += image.family(of: table.id).map(\.id)
       } else {
         session.report(.warning(.warning, "skipping \"\(name.name)\" --- only table or database owner can \(verb) it"))
@@ -29,14 +29,14 @@ extension CatalogLookup {
     if names.isEmpty {
       tables = image.tables.values.filter { table in
         image.schemas[table.schemaID].map { $0.session == nil || $0.session == session.reference } == true
-          && owns(table)
+          && mayMaintain(table)
       }.map(\.id).sorted()
     }
     return tables
   }
 
-  private func owns(_ table: TableDefinition) -> Bool {
-    (try? checkOwner(of: .table(table))) != nil
+  private func mayMaintain(_ table: TableDefinition) -> Bool {
+    (try? checkMayMaintain(table)) != nil
       || session.image.databases[session.databaseID].map { session.image.acts(session.roleID, as: $0.ownerID) } == true
   }
 }

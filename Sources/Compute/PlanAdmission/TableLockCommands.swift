@@ -147,7 +147,7 @@ package struct TableLockCommands {
     guard image.asTable(relation.id) != nil else {
       throw SQLError(.wrongObjectType, "\"\(name.name)\" is not a table or view")
     }
-    var enough: Privileges = [.update, .delete, .truncate]
+    var enough: Privileges = [.update, .delete, .truncate, .maintain]
     if mode == .accessShare { enough.insert(.select) }
     if mode == .rowExclusive { enough.insert(.insert) }
     try session.catalog.check(enough, on: relation.id)

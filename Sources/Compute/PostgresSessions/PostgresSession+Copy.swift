@@ -54,15 +54,21 @@ extension PostgresSession {
     guard let copy else { preconditionFailure("data comes while COPY is under way") }
     copy.decoder.append(bytes)
     // Small messages (psql sends one per line) are collected as long as more are already buffered.
-    if bytes.count >= 8 << 10 || !decoder.nextIsCopyData { try await copy.writeRows() }
+    if bytes.count >= 8 << 10 || !decoder.nextIsCopyData { try await writeRows(of: copy) }
     return isGone ? nil : machine.copyContinues()
+  }
+
+  private func writeRows(of copy: CopyInProgress) async throws(SQLError) {
+    defer { exchange(&copy.decoder.notices, with: []).forEach(report) }
+    try await copy.writeRows()
   }
 
   /// Handles the end of the data.
   func finishCopy(_ backend: any SessionBackend) async throws(SQLError) -> SessionMachine.Step? {
     guard let copy else { preconditionFailure("data ends while COPY is under way") }
     copy.decoder.finish()
-    try await copy.writeRows()
+    try await writeRows(of: copy)
+    copy.decoder.summary.map(report)
     let outcome = try await copy.sink.finish()
     self.copy = nil
     return machine.completed(outcome, status: backend.transactionStatus)

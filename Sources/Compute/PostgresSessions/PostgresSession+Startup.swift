@@ -87,7 +87,8 @@ extension PostgresSession {
       if try listener.gate.trusts(self, user: user, database: startup.request.database) { return startup.trusted() }
       checkedVerifier = text
       return startup.verifierFound(
-        text.flatMap { SCRAMVerifier($0) }, serverNonce: SecureRandom.bytes(18))
+        text.flatMap { SCRAMVerifier($0) }, serverNonce: SecureRandom.bytes(18),
+        certificateHash: connection.ownCertificateHash)
     } catch {
       return startup.failed(error)
     }

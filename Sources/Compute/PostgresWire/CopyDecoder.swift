@@ -13,6 +13,9 @@ package struct CopyDecoder: Sendable {
   private var binary: CopyBinaryReader
   private var isHeaderPending: Bool
   private var hasMetEndMarker = false
+  private var skippedRows = 0
+  /// About skipped rows. The caller takes them.
+  package var notices: [SQLNotice] = []
 
   /// A decoder for new data.
   ///
@@ -97,12 +100,34 @@ package struct CopyDecoder: Sendable {
         if options.header == .match { try checkHeader(line) }
         continue
       }
-      return try readRow(line)
+      if let row = try readRow(line) { return row }
     }
     return nil
   }
 
-  private mutating func readRow(_ line: Range<Int>) throws(SQLError) -> [StoredValue] {
+  /// What the client is told at the end.
+  package var summary: SQLNotice? {
+    guard skippedRows > 0, options.verbosity != .silent else { return nil }
+    return .notice(
+      "\(skippedRows) \(skippedRows == 1 ? "row was" : "rows were") skipped due to data type incompatibility")
+  }
+
+  private mutating func skip(after error: SQLError) throws(SQLError) {
+    guard options.rejectLimit > 0, error.errorClass == .data || error.sqlState == .syntaxError else { throw error }
+    skippedRows += 1
+    guard skippedRows <= options.rejectLimit else {
+      throw SQLError(
+        .invalidTextRepresentation,
+        "skipped more than REJECT_LIMIT (\(options.rejectLimit)) rows due to data type incompatibility",
+        context: error.context)
+    }
+    if options.verbosity == .verbose {
+      notices.append(.notice("skipping row due to data type incompatibility", detail: error.context))
+    }
+  }
+
+  /// nil if the row is skipped.
+  private mutating func readRow(_ line: Range<Int>) throws(SQLError) -> [StoredValue]? {
     try split(line)
     let fields = splitter.fields
     // For a table without columns, an empty line is a row.
@@ -114,7 +139,12 @@ package struct CopyDecoder: Sendable {
       throw lineError("missing data for column \"\(columns[fields.count].name)\"", line)
     }
     let bytes = splitter.bytes
-    return try bytes.withUnsafeBytes { bytes in Result { () throws(SQLError) in try readValues(fields, bytes) } }.get()
+    switch bytes.withUnsafeBytes({ bytes in Result { () throws(SQLError) in try readValues(fields, bytes) } }) {
+    case .success(let row): return row
+    case .failure(let error):
+      try skip(after: error)
+      return nil
+    }
   }
 
   private func readValues(_ fields: [CopyFieldSplitter.Field], _ bytes: UnsafeRawBufferPointer)

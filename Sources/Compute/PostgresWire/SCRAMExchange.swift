@@ -1,7 +1,7 @@
 import BinaryCoding
 import SQLTypes
 
-/// The server's side of a SCRAM-SHA-256 exchange (RFC 5802, 7677), without channel binding.
+/// The server's side of a SCRAM-SHA-256 exchange (RFC 5802, 7677), with channel binding by `tls-server-end-point` (RFC 5929).
 ///
 /// An unknown role goes through the same steps with a mock verifier and fails at the same step as a wrong password.
 package struct SCRAMExchange: Sendable {
@@ -12,7 +12,7 @@ package struct SCRAMExchange: Sendable {
     case done
   }
 
-  /// The only supported mechanism.
+  /// The mechanism without channel binding.
   package static let mechanism = "SCRAM-SHA-256"
 
   private var state = State.awaitingFirst
@@ -20,6 +20,8 @@ package struct SCRAMExchange: Sendable {
   private let isMock: Bool
   private let serverNonce: String
   private let cryptography: SCRAMCryptography
+  private let certificateHash: [UInt8]?
+  private var bindsChannel = false
 
   /// A new exchange.
   ///
@@ -30,9 +32,9 @@ package struct SCRAMExchange: Sendable {
   ///   - mockSecret: random bytes that stay the same while the process lives.
   package init(
     verifier: SCRAMVerifier?, user: String, serverNonce: [UInt8], mockSecret: [UInt8],
-    cryptography: SCRAMCryptography
+    cryptography: SCRAMCryptography, certificateHash: [UInt8]? = nil
   ) {
-    self.cryptography = cryptography
+    (self.cryptography, self.certificateHash) = (cryptography, certificateHash)
     self.serverNonce = Base64.encode(serverNonce)
     isMock = verifier == nil
     let salt = cryptography.hmac(mockSecret, Array(user.utf8)).prefix(SCRAMVerifier.saltLengthBytes)
@@ -41,6 +43,15 @@ package struct SCRAMExchange: Sendable {
       ?? SCRAMVerifier(
         iterations: SCRAMVerifier.defaultIterations, salt: Array(salt),
         storedKey: cryptography.hmac(mockSecret, [0]), serverKey: cryptography.hmac(mockSecret, [1]))
+  }
+
+  /// Those that the client may choose.
+  package var mechanisms: [String] { (certificateHash == nil ? [] : [Self.mechanism + "-PLUS"]) + [Self.mechanism] }
+
+  /// false if it is not offered.
+  package mutating func choose(_ mechanism: String) -> Bool {
+    bindsChannel = mechanism != Self.mechanism
+    return mechanisms.contains(mechanism)
   }
 
   /// Handles client-first-message and returns server-first-message.
@@ -55,6 +66,12 @@ package struct SCRAMExchange: Sendable {
     let fields = text.split(separator: ",", maxSplits: 2, omittingEmptySubsequences: false)
     guard fields.count == 3 else { throw Self.malformed("The message ends too early.") }
     switch fields[0] {
+    case "p=tls-server-end-point" where bindsChannel: break
+    case _ where bindsChannel:
+      throw Self.malformed("SCRAM-SHA-256-PLUS needs the channel binding tls-server-end-point.")
+    // The client would bind the channel, but has seen no such offer: somebody has removed it.
+    case "y" where certificateHash != nil:
+      throw SQLError(.invalidAuthorizationSpecification, "SCRAM channel binding negotiation error")
     case "n", "y": break
     case _ where fields[0].hasPrefix("p="):
       throw Self.malformed(
@@ -98,7 +115,9 @@ package struct SCRAMExchange: Sendable {
     guard attributes.count >= 3, attributes[0].hasPrefix("c="), attributes[1].hasPrefix("r="),
       let last = attributes.last, last.hasPrefix("p=")
     else { throw Self.malformed("An attribute is missing.") }
-    guard attributes[0].dropFirst(2) == Base64.encode(Array(gs2Header.utf8)) else {
+    guard attributes[0].dropFirst(2) == Base64.encode(gs2Header.utf8 + (bindsChannel ? certificateHash ?? [] : []))
+    else {
+      if bindsChannel { throw SQLError(.invalidAuthorizationSpecification, "SCRAM channel binding check failed") }
       throw SQLError(.protocolViolation, "unexpected SCRAM channel-binding attribute in client-final-message")
     }
     let nonce = serverFirst.dropFirst(2).prefix { $0 != "," }

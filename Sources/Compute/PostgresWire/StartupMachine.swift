@@ -156,15 +156,18 @@ package struct StartupMachine: Sendable {
   /// - Parameters:
   ///   - verifier: nil if the role does not exist or has no password.
   ///   - serverNonce: 18 fresh random bytes.
-  package mutating func verifierFound(_ verifier: SCRAMVerifier?, serverNonce: [UInt8]) -> Step {
+  ///   - certificateHash: of the server's certificate, for channel binding.
+  package mutating func verifierFound(_ verifier: SCRAMVerifier?, serverNonce: [UInt8], certificateHash: [UInt8]? = nil)
+    -> Step
+  {
     assert(state == .findingVerifier)
     state = .awaitingSASLInitial
     exchange = SCRAMExchange(
       verifier: verifier, user: request.user, serverNonce: serverNonce, mockSecret: configuration.mockSecret,
-      cryptography: configuration.cryptography)
+      cryptography: configuration.cryptography, certificateHash: certificateHash)
     defer { pendingNegotiation = [] }
     return Step(
-      replies: pendingNegotiation + [.authenticationSASL(mechanisms: [SCRAMExchange.mechanism])],
+      replies: pendingNegotiation + [.authenticationSASL(mechanisms: exchange?.mechanisms ?? [])],
       effect: .awaitMessage)
   }
 
@@ -214,8 +217,8 @@ package struct StartupMachine: Sendable {
     return Step(replies: [.errorResponse(.fatal, error)], effect: .close)
   }
 
-  /// Version 3.0 as the startup packet encodes it.
-  private static let newestVersion: UInt32 = 3 << 16
+  /// Version 3.2 as the startup packet encodes it. It only allows longer keys for cancelling, so the messages are those of 3.0.
+  private static let newestVersion: UInt32 = 3 << 16 | 2
 
   private static let repeatedRequest = SQLError(.protocolViolation, "unsupported frontend protocol")
 
@@ -235,7 +238,7 @@ extension StartupMachine {
       return refuse(
         SQLError(
           .featureNotSupported,
-          "unsupported frontend protocol \(major).\(minor): server supports 3.0 to 3.0"))
+          "unsupported frontend protocol \(major).\(minor): server supports 3.0 to 3.2"))
     }
     if configuration.requiresTLS, !isEncrypted {
       return refuse(
@@ -249,8 +252,10 @@ extension StartupMachine {
       return refuse(error)
     }
     let unknownOptions = parameters.map(\.name).filter { $0.hasPrefix("_pq_.") }
-    if minor > 0 || !unknownOptions.isEmpty {
-      pendingNegotiation = [.negotiateProtocolVersion(newest: Self.newestVersion, unknownOptions: unknownOptions)]
+    if version > Self.newestVersion || !unknownOptions.isEmpty {
+      pendingNegotiation = [
+        .negotiateProtocolVersion(newest: min(version, Self.newestVersion), unknownOptions: unknownOptions)
+      ]
     }
     state = .findingVerifier
     return Step(replies: [], effect: .findVerifier(user: request.user))
@@ -258,7 +263,7 @@ extension StartupMachine {
 
   private mutating func receiveSASLInitial(_ body: [UInt8]) throws(SQLError) -> Step {
     let (mechanism, data) = try MessageReader.read(body, Self.readSASLInitial)
-    guard mechanism == SCRAMExchange.mechanism else {
+    guard exchange?.choose(mechanism) == true else {
       throw SQLError(.protocolViolation, "client selected an invalid SASL authentication mechanism")
     }
     guard let data else {

@@ -23,7 +23,17 @@ package struct CursorCommands {
   ) async throws(SQLError) -> StatementResult {
     switch statement {
     case .declare(let declaration):
-      try await declare(declaration, command, parameters, scope)
+      try checkNew(declaration)
+      try await open(declaration, runner.plans.query(of: declaration, in: command), parameters, scope)
+      return .done(.command("DECLARE CURSOR"))
+    case .open(let name, let statement, let arguments, let isScroll):
+      guard let prepared = try? runner.plans.command(named: statement), case .select(let query)? = prepared.tree else {
+        throw SQLError(SQLState(rawValue: "42P11"), "a cursor needs one SELECT")
+      }
+      let declaration = CursorStatement.Declaration(name: name, query: query, isScroll: isScroll)
+      try checkNew(declaration)
+      let values = try await PreparedStatementCommands(runner).values(of: arguments, for: statement, text: command.text)
+      try await open(declaration, prepared, values, scope)
       return .done(.command("DECLARE CURSOR"))
     case .fetch(let name, let direction, let isMove):
       let cursor = try runner.cursors.cursor(name)
@@ -52,17 +62,13 @@ package struct CursorCommands {
     }
   }
 
-  private func declare(
-    _ declaration: CursorStatement.Declaration, _ command: PreparedCommand, _ parameters: [StoredValue],
-    _ scope: StatementScope
-  ) async throws(SQLError) {
+  private func checkNew(_ declaration: CursorStatement.Declaration) throws(SQLError) {
     guard declaration.isHeld || session.isInBlock else {
       throw SQLError(.noActiveSQLTransaction, "DECLARE CURSOR can only be used in transaction blocks")
     }
     guard runner.cursors.byName[declaration.name] == nil else {
       throw SQLError(.duplicateCursor, "cursor \"\(declaration.name)\" already exists")
     }
-    try await open(declaration, runner.plans.query(of: declaration, in: command), parameters, scope)
   }
 
   /// Opens a cursor for a FOR loop whose body could tell when the rows are computed. Returns its name; nil if the loop needs none.

@@ -62,7 +62,7 @@ package struct SessionAudit {
     let image = session.image
     let access = analyzed.dependencies.access.filter {
       image.tables[$0.relation].map { !$0.isEntryTable }
-        ?? (image.views[$0.relation] != nil || SystemRelations.relation(oid: $0.relation.rawValue) != nil)
+        ?? (image.views[$0.relation] != nil || SystemRelations.of(.v18).relation(oid: $0.relation.rawValue) != nil)
     }
     let written = Set(access.filter(\.isWrite).map(\.relation)).sorted()
     guard text != nil || !written.isEmpty else { return }
@@ -111,7 +111,7 @@ package struct SessionAudit {
   }
 
   private static func name(of id: ObjectID, in image: Image) -> String {
-    if let system = SystemRelations.relation(oid: id.rawValue) { return "\(system.schema).\(system.name)" }
+    if let system = SystemRelations.of(.v18).relation(oid: id.rawValue) { return "\(system.schema).\(system.name)" }
     let found = image.relation(id).map { ($0.schemaID, $0.name) } ?? image.functions[id].map { ($0.schemaID, $0.name) }
     return found.map { "\(image.schemas[$0]?.name ?? "").\($1)" } ?? "\(id)"
   }

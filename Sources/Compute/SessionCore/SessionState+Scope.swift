@@ -12,6 +12,19 @@ extension SessionState {
     return StatementScope(timeoutMilliseconds: statementSettings.timeoutMilliseconds, counter: services.counter)
   }
 
+  /// Starts or stops the timer of `transaction_timeout`. A statement outside of a transaction counts as one.
+  func watchTransaction(isNew: Bool = false) {
+    let limit = statementSettings.transactionMilliseconds
+    guard limit > 0 || transactionTimer != nil else { return }
+    let runs = limit > 0 && (transaction != nil || scope != nil)
+    if isNew || !runs { transactionTimer.take()?.cancel() }
+    guard runs, transactionTimer == nil else { return }
+    transactionTimer = LoopTimer(afterMilliseconds: limit) { [client] in
+      client?.terminate(
+        SQLError(SQLState(rawValue: "25P04"), "terminating connection due to transaction timeout"))
+    }
+  }
+
   /// Runs the body in the scope of the running statement. Between statements (such as for a commit at the end of a
   /// query) the body gets a scope of its own.
   package func inScope<Result>(

@@ -63,6 +63,7 @@ package final class SessionState: CatalogUser {
       cachedInfo = nil
       (cachedFormats, cachedShardSettings) = (nil, nil)
       statementSettings.follow(settings)
+      watchTransaction()
       settingsVersion += 1
       followRole()
       conversionIndex = nil
@@ -95,6 +96,7 @@ package final class SessionState: CatalogUser {
   /// The current transaction, implicit or a block.
   package var transaction: SessionTransaction? {
     didSet {
+      watchTransaction(isNew: oldValue != nil && oldValue !== transaction)
       if (oldValue == nil) == (transaction == nil) { return }
       if transaction == nil { services.counter.gaveBack(.transaction) } else { services.counter.took(.transaction) }
       if transaction == nil, !unheard.isEmpty, channelsBeforeCommit == nil { deliverNotifications() }
@@ -131,7 +133,8 @@ package final class SessionState: CatalogUser {
   package var activity = SessionActivity()
   package var auditState = AuditState()
   /// The scope of the running statement.
-  package var scope: StatementScope?
+  package var scope: StatementScope? { didSet { watchTransaction() } }
+  var transactionTimer: LoopTimer?
   package var isClosed = false
   /// SQL functions of the local SQLite that call the session.
   package let functions: any LocalSessionFunctions

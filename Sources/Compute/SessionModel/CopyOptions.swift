@@ -51,6 +51,9 @@ package struct CopyOptions: Sendable, Equatable {
     case match
   }
 
+  /// What the client is told of skipped rows.
+  package enum Verbosity: String, Sendable { case silent, `default`, verbose }
+
   /// text, csv or binary.
   package private(set) var format = CopyFormat.text
   /// The byte between columns.
@@ -66,13 +69,17 @@ package struct CopyOptions: Sendable, Equatable {
   /// Columns that are always quoted.
   package private(set) var forceQuote = CopyColumnSet.named([])
   /// Columns whose unquoted null string means text.
-  package private(set) var forceNotNull: [String] = []
+  package private(set) var forceNotNull = CopyColumnSet.named([])
   /// Columns whose quoted null string means NULL.
-  package private(set) var forceNull: [String] = []
+  package private(set) var forceNull = CopyColumnSet.named([])
   /// The encoding of the data; nil uses the client's.
   package private(set) var encoding: ClientEncoding?
   /// Whether the rows are stored values, to be taken as they are. PostgreSQL has no such option.
   package private(set) var isVerbatim = false
+  /// ON_ERROR ignore: how many rows with a malformed value may be skipped.
+  package private(set) var rejectLimit = 0
+  /// LOG_VERBOSITY.
+  package private(set) var verbosity = Verbosity.default
 
   /// COPY's defaults: text.
   package init() {}
@@ -141,11 +148,44 @@ extension CopyOptions {
     if let option = given["null"] { null = Array(try Self.text(option).utf8) }
     try readCSVOptions(given, isFrom: isFrom)
     try checkCharacters()
+    try readErrorOptions(given, isFrom: isFrom)
+  }
+
+  private mutating func readErrorOptions(_ given: [String: Option], isFrom: Bool) throws(SQLError) {
+    func unknown(_ option: Option) throws(SQLError) -> SQLError {
+      SQLError(
+        .invalidParameterValue, "COPY \(option.name.uppercased()) \"\(try Self.text(option))\" not recognized",
+        position: option.position)
+    }
+    if let option = given["on_error"] {
+      guard isFrom else { throw SQLError(.invalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO") }
+      guard let limit = ["stop": 0, "ignore": Int.max][try Self.text(option).lowercased()] else {
+        throw try unknown(option)
+      }
+      guard limit == 0 || format != .binary else {
+        throw SQLError(.syntaxError, "only ON_ERROR STOP is allowed in BINARY mode")
+      }
+      rejectLimit = limit
+    }
+    if let option = given["reject_limit"] {
+      guard rejectLimit > 0, let limit = Int(try Self.text(option)), limit > 0 else {
+        throw SQLError(.invalidParameterValue, "COPY REJECT_LIMIT needs ON_ERROR IGNORE and a number greater than zero")
+      }
+      rejectLimit = limit
+    }
+    if let option = given["log_verbosity"] {
+      guard let chosen = Verbosity(rawValue: try Self.text(option).lowercased()) else { throw try unknown(option) }
+      verbosity = chosen
+    }
+  }
+
+  private static func columns(_ option: Option) throws(SQLError) -> CopyColumnSet {
+    option.argument == .star ? .all : .named(try list(option))
   }
 
   private static let knownNames: Set<String> = [
     "format", "freeze", "delimiter", "null", "header", "quote", "escape", "force_quote", "force_not_null",
-    "force_null", "encoding", "verbatim",
+    "force_null", "encoding", "verbatim", "on_error", "reject_limit", "log_verbosity",
   ]
 
   private static func format(_ option: Option) throws(SQLError) -> CopyFormat {
@@ -211,19 +251,19 @@ extension CopyOptions {
       guard !isFrom else {
         throw SQLError(.featureNotSupported, "COPY force quote only available using COPY TO")
       }
-      forceQuote = option.argument == .star ? .all : .named(try Self.list(option))
+      forceQuote = try Self.columns(option)
     }
     if let option = given["force_not_null"] {
       guard isFrom else {
         throw SQLError(.featureNotSupported, "COPY force not null only available using COPY FROM")
       }
-      forceNotNull = try Self.list(option)
+      forceNotNull = try Self.columns(option)
     }
     if let option = given["force_null"] {
       guard isFrom else {
         throw SQLError(.featureNotSupported, "COPY force null only available using COPY FROM")
       }
-      forceNull = try Self.list(option)
+      forceNull = try Self.columns(option)
     }
   }
 

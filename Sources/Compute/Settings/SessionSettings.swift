@@ -47,7 +47,14 @@ package struct SessionSettings {
   /// The value; nil if there is no such setting.
   package func value(_ name: String) -> String? {
     let key = name.utf8.contains { $0 >= 0x80 || (0x41...0x5a).contains($0) } ? name.lowercased() : name
+    if key.hasPrefix("server_version"), let text = versionTexts[key] { return text }
     return local[key] ?? values[key] ?? defaults[key] ?? SettingTable.definitions[key]?.standard
+  }
+
+  package var version: PostgreSQLVersion { PostgreSQLVersion(setting: value(PostgreSQLVersion.settingName)) }
+
+  private var versionTexts: [ExactText: String] {
+    [ExactText("server_version"): version.text, ExactText("server_version_num"): "\(version.number)"]
   }
 
   /// The value of a setting that is known to exist.
@@ -189,6 +196,7 @@ package struct SessionSettings {
     result.merge(defaults) { _, new in new }
     result.merge(values) { _, new in new }
     result.merge(local) { _, new in new }
+    result.merge(versionTexts) { _, new in new }
     return result
   }
 
@@ -231,6 +239,7 @@ package struct SessionSettings {
 package struct StatementSettings {
   package let timeoutMilliseconds: Int
   package let lockTimeoutMilliseconds: Int
+  package let transactionMilliseconds: Int
   package let deadlockNanoseconds: UInt64
   package let idleMilliseconds: Int
   package let idleInTransactionMilliseconds: Int
@@ -264,6 +273,7 @@ package struct StatementSettings {
     }
     usesGlobalIndexes = settings.flag(Rule.globalIndexes.settingName)
     timeoutMilliseconds = settings.milliseconds("statement_timeout")
+    transactionMilliseconds = settings.milliseconds("transaction_timeout")
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
     deadlockNanoseconds = UInt64(settings.milliseconds("deadlock_timeout")) * 1_000_000
     idleMilliseconds = settings.milliseconds("idle_session_timeout")

@@ -14,9 +14,6 @@ package enum SettingTable {
   /// Settings that clients are told at the start and after each change (GUC_REPORT in PostgreSQL 15).
   package static let reportedNames = reported.map(\.name)
 
-  /// The PostgreSQL release whose behaviour Kunlog follows. Drivers parse it.
-  package static let serverVersion = "15.8"
-
   /// The defaults by lower-case name. Each SET copies those of the used settings, so the others are kept apart.
   static let usedDefaults = defaults(used)
   package static let unusedDefaults = defaults(UnusedSettings.all)
@@ -37,6 +34,9 @@ package enum SettingTable {
     Rule.allCases.map {
       SettingDefinition(name: $0.settingName, kind: .boolean, standard: "on", summary: $0.summary)
     } + [
+      SettingDefinition(
+        name: PostgreSQLVersion.settingName, kind: .choice(PostgreSQLVersion.allCases.map { "\($0.rawValue)" }),
+        standard: "15", summary: "The version of PostgreSQL that Kunlog reports, and whose system catalogs it shows."),
       SettingDefinition(
         name: PathPlanner.forcedPathSetting, kind: .integer(minimum: 0, maximum: 1000, unit: .none), standard: "0",
         summary: "For tests: makes each SELECT take its n-th access path instead of the best."),
@@ -65,7 +65,7 @@ package enum SettingTable {
     SettingDefinition(name: "is_superuser", kind: .boolean, standard: "off", isReadOnly: true),
     SettingDefinition(name: "server_encoding", kind: .text, standard: "UTF8", isReadOnly: true),
     SettingDefinition(
-      name: "server_version", kind: .text, standard: serverVersion, isReadOnly: true),
+      name: "server_version", kind: .text, standard: PostgreSQLVersion.v15.text, isReadOnly: true),
     SettingDefinition(name: "session_authorization", kind: .text, standard: "", isReadOnly: true),
     SettingDefinition(name: "standard_conforming_strings", kind: .boolean, standard: "on"),
     SettingDefinition(name: "TimeZone", kind: .timeZone, standard: "UTC"),
@@ -111,6 +111,9 @@ package enum SettingTable {
     SettingDefinition(
       name: "statement_timeout", kind: .integer(minimum: 0, maximum: noLimit, unit: .milliseconds), standard: "0",
       summary: "Longest run of a statement; 0: no limit."),
+    SettingDefinition(
+      name: "transaction_timeout", kind: .integer(minimum: 0, maximum: noLimit, unit: .milliseconds), standard: "0",
+      summary: "A transaction that lasts longer ends its session; 0: no limit."),
     SettingDefinition(name: "transaction_isolation", kind: .choice(isolationLevels), standard: "read committed"),
     SettingDefinition(name: "transaction_read_only", kind: .boolean, standard: "off"),
     SettingDefinition(
@@ -146,7 +149,8 @@ package enum SettingTable {
     SettingDefinition(name: "max_identifier_length", kind: count, standard: "63", isReadOnly: true),
     SettingDefinition(name: "max_index_keys", kind: count, standard: "32", isReadOnly: true),
     SettingDefinition(name: "port", kind: count, standard: "5432", isReadOnly: true),
-    SettingDefinition(name: "server_version_num", kind: count, standard: "150008", isReadOnly: true),
+    SettingDefinition(
+      name: "server_version_num", kind: count, standard: "\(PostgreSQLVersion.v15.number)", isReadOnly: true),
     SettingDefinition(
       name: "shared_buffers", kind: .integer(minimum: 16, maximum: noLimit, unit: .blocks), standard: "128MB",
       isReadOnly: true),

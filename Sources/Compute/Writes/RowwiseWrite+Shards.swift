@@ -176,7 +176,7 @@ extension RowwiseWrite {
       written += try accept(sent)
       return true
     }
-    return written
+    return try changes.first?.others.isEmpty == false ? paired(written, with: changes) : written
   }
 
   /// Leaves `RowwisePlan.upsert` to the tablets. Only a row that they cannot handle takes the way of single rows.
@@ -230,14 +230,19 @@ extension RowwiseWrite {
     if isChecked, let known = keys.removeValue(forKey: .insert) { sent.keys = known }
     try await send(fragments, &sent)
     if isChecked { keys[.insert] = sent.keys }
-    var written = try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
-    guard unsortedAfter != nil else { return written }
-    // Each tablet returns its rows in the order in which they were sent.
+    let written = try (sent.rows?.rows ?? []).map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
+    return try unsortedAfter == nil && changes.first?.others.isEmpty != false ? written : paired(written, with: changes)
+  }
+
+  /// Gives inserted rows what only their changes know. Each tablet returns its rows in the order in which they were sent.
+  private func paired(_ written: [Change], with changes: [Change]) throws -> [Change] {
     var given = try Dictionary(grouping: changes.reversed()) { try $0.new.flatMap(leaf)?.storedID }
-    for place in written.indices {
-      written[place].position = given[written[place].leaf?.storedID]?.popLast()?.position ?? 0
+    return written.map { row in
+      guard let change = given[row.leaf?.storedID]?.popLast() else { return row }
+      var row = row
+      (row.position, row.others) = (change.position, change.others)
+      return row
     }
-    return written
   }
 
   /// Returns the changes as they were written.

@@ -545,6 +545,8 @@ package final class RowwiseWrite {
         case .partition: .integer(Int64(change.leaf?.tableID.rawValue ?? 0))
         case .tablet: change.leaf?.storedID ?? .null
         case .rowNumber: change.key.first ?? .null
+        case .event: .text(change.event.events.first ?? "")
+        case .old(let column): change.old?[column] ?? .null
         }
       }
       let row: [StoredValue] = (areOld ? nil : change.new) ?? change.old ?? []

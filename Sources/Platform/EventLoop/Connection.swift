@@ -74,6 +74,8 @@ package final class Connection: TurnParticipant {
   package var peerCertificateCommonName: String? { peerCertificate?.commonName }
   /// Whether the connection is encrypted.
   package var isEncrypted: Bool { tls?.isEstablished ?? false }
+  /// For the channel binding `tls-server-end-point`; nil without TLS, or if the certificate's signature names no hash.
+  package var ownCertificateHash: [UInt8]? { tls?.ownCertificateHash }
   /// The application protocol negotiated by TLS.
   package private(set) var negotiatedProtocol: String?
 

@@ -125,6 +125,17 @@ final class TLSSession {
     return PeerCertificate(certificate)
   }
 
+  /// RFC 5929, 4.1: the signature's hash function, or SHA-256 in place of MD5 and SHA-1.
+  var ownCertificateHash: [UInt8]? {
+    var (signed, length, hash) = (NID_undef, UInt32(0), [UInt8](repeating: 0, count: Int(EVP_MAX_MD_SIZE)))
+    guard let certificate = SSL_get_certificate(ssl), X509_get_signature_info(certificate, &signed, nil, nil, nil) == 1,
+      signed != NID_undef,
+      let function = [NID_md5, NID_sha1].contains(signed) ? EVP_sha256() : EVP_get_digestbyname(OBJ_nid2sn(signed)),
+      X509_digest(certificate, function, &hash, &length) == 1
+    else { return nil }
+    return Array(hash.prefix(Int(length)))
+  }
+
   /// The negotiated application protocol.
   var negotiatedProtocol: String? {
     var bytes: UnsafePointer<UInt8>?

@@ -1,2 +1,2 @@
-// libpg_query: PostgreSQL's own parser.
-#include <pg_query.h>
+// libpg_query: PostgreSQL's own parser. If this file is missing, run tools/grammar.
+#include "../../../.build/grammar/pg_query.h"

@@ -29,6 +29,10 @@ struct MySQLLexer {
   var readsAllVersions = false
   private(set) var place = 0
   private var isInVersionComment = false
+  /// The text of the comments for MySQL 5.7 and later that were skipped.
+  private(set) var skippedClauses: [String] = []
+  /// What is SQL in a comment for any version of MySQL, because a table would be another one without it.
+  private static let honouredClauses: Set<String> = ["invisible", "not enforced"]
 
   init(_ bytes: [UInt8], mode: MySQLMode) {
     self.bytes = bytes
@@ -186,6 +190,12 @@ struct MySQLLexer {
     }
   }
 
+  /// The rest of a comment, without blanks around it.
+  private func clause(from start: Int) -> String {
+    let end = (start..<bytes.count).first { bytes[$0...].starts(with: "*/".utf8) } ?? bytes.count
+    return text(start..<end).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+  }
+
   private mutating func comment() throws(SQLError) {
     let start = place
     let isForMariaDB = peek(2) == "M"
@@ -195,13 +205,16 @@ struct MySQLLexer {
       let digits = bytes[place...].prefix(6).prefix { Self.isDigit(Unicode.Scalar($0)) }
       let version = digits.count >= 5 ? Int(text(digits.indices)) ?? 0 : 0
       // MariaDB does not follow MySQL from 5.7 on.
-      if readsAllVersions || version == Self.ownVersion
-        || version <= Self.version && (isForMariaDB || !(50_700..<100_000).contains(version))
+      let isForLaterMySQL = !isForMariaDB && (50_700..<100_000).contains(version)
+      let clause = isForLaterMySQL ? clause(from: place + digits.count) : ""
+      if readsAllVersions || version == Self.ownVersion || version <= Self.version && !isForLaterMySQL
+        || Self.honouredClauses.contains(clause.lowercased())
       {
         if digits.count >= 5 { place += digits.count }
         isInVersionComment = true
         return
       }
+      if isForLaterMySQL { skippedClauses.append(clause) }
     }
     while peek() != "*" || peek(1) != "/" {
       guard place < bytes.count else { throw syntaxError(at: start, "the comment is not closed") }

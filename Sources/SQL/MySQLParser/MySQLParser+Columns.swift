@@ -11,7 +11,7 @@ extension MySQLParser {
       let (column, others) = try column(named: newName())
       return [.addColumn(column)] + others
     }
-    if word == "check" { return [.addCheck(name: name, try written())] }
+    if word == "check" { return try check(name).map { [.addCheck(name: name, $0)] } ?? [] }
     guard word != "spatial" else { throw unsupported("a spatial index") }
     take(any: "key", "index")
     let isOptional = takeCondition()
@@ -20,31 +20,66 @@ extension MySQLParser {
       name = word == "foreign" ? name ?? own : own
     }
     let kinds: [String: MySQLDefinition.Key.Kind] = ["primary": .primary, "unique": .unique, "fulltext": .fulltext]
-    let change: Change =
+    let change: Change? =
       word == "foreign"
-      ? .addForeignKey(name: name, try references(try names()))
-      : .addKey(try index(kinds[word] ?? .plain, name: name))
-    return [isOptional ? .ifPossible(change) : change]
+      ? .addForeignKey(name: name, try references(try names())) : try index(kinds[word] ?? .plain, name: name)
+    return change.map { [isOptional ? .ifPossible($0) : $0] } ?? []
   }
 
-  mutating func index(_ kind: MySQLDefinition.Key.Kind, name: String?) throws(SQLError) -> MySQLDefinition.Key {
-    var index = MySQLDefinition.Key(kind, name: name)
+  /// The condition after CHECK; nil if it is NOT ENFORCED.
+  private mutating func check(_ name: String?) throws(SQLError) -> MySQLDefinition.Written? {
+    let condition = try written()
+    guard take("not", "enforced") else {
+      take("enforced")
+      return condition
+    }
+    parsed.omissions.append("The check \(name.map { "'\($0)'" } ?? condition.text) is NOT ENFORCED, so it is not kept")
+    return nil
+  }
+
+  /// nil for an index with an expression, which only makes queries faster.
+  mutating func index(_ kind: MySQLDefinition.Key.Kind, name: String?) throws(SQLError) -> Change? {
+    var (index, hasExpression) = (MySQLDefinition.Key(kind, name: name), false)
     try skipIndexOptions()
     index.parts = try enclosed { parser in
-      let column = try parser.name()
+      let isExpression = parser.key == "("
+      if isExpression { try parser.skipParentheses() }
+      hasExpression = hasExpression || isExpression
+      let column = isExpression ? "" : try parser.name()
       index.lengths.append(parser.key == "(" ? try parser.enclosed { try $0.integer() }[0] : nil)
       return .init(key: .column(column), isDescending: parser.take(any: "asc", "desc") == "desc")
     }
     try skipIndexOptions()
-    return index
+    guard hasExpression else { return .addKey(index) }
+    guard kind == .plain else { throw unsupported("a unique or full-text key with an expression") }
+    parsed.omissions.append(
+      "The index \(name.map { "'\($0)' " } ?? "")has an expression, so it is not made. Index a generated column instead"
+    )
+    return nil
+  }
+
+  private mutating func skipParentheses() throws(SQLError) {
+    var open = 0
+    repeat {
+      guard token.kind != .end else { throw unexpected() }
+      if token.kind == .symbol { open += key == "(" ? 1 : key == ")" ? -1 : 0 }
+      place += 1
+    } while open > 0
   }
 
   mutating func skipIndexOptions() throws(SQLError) {
-    while take(any: "using", "comment", "key_block_size", "algorithm", "lock") != nil {
-      take("=")
-      if token.kind == .number { place += 1 } else { _ = try word() }
+    while true {
+      if take("with", "parser") {
+        parsed.omissions.append("The parser '\(try word())' is ignored: words end at blanks and punctuation")
+      } else if take("invisible") {
+        parsed.omissions.append("INVISIBLE is ignored: queries may use the index")
+      } else if take(any: "using", "comment", "key_block_size", "algorithm", "lock") != nil {
+        take("=")
+        if token.kind == .number { place += 1 } else { _ = try word() }
+      } else if !take("visible") {
+        return
+      }
     }
-    take("visible")
   }
 
   private mutating func references(_ columns: [String]) throws(SQLError) -> ForeignKeyDeclaration {
@@ -117,7 +152,7 @@ extension MySQLParser {
       case "collate": column.collation.choices.append(take("default") ? .standard : .named(try .named(word())))
       case "invisible", "visible": column.isInvisible = peek(-1).key == "invisible"
       case "check":
-        let check = try written()
+        guard let check = try check(constraint) else { continue }
         others.append(constraint == nil ? .addColumnCheck(name, check) : .addCheck(name: constraint, check))
       case "as": (column.generation, column.type.isVirtual) = (try written(), true)
       case "stored", "persistent": column.type.isVirtual = false

@@ -58,14 +58,14 @@ extension MySQLParser {
       try skipIndexOptions()
       try expect("on")
       let table = try relation()
-      let change: Change =
+      let change: Change? =
         verb == "drop"
         ? .dropKey(name)
-        : .addKey(try index(modifier == "unique" ? .unique : modifier == "fulltext" ? .fulltext : .plain, name: name))
+        : try index(modifier == "unique" ? .unique : modifier == "fulltext" ? .fulltext : .plain, name: name)
       try skipIndexOptions()
       return .alterTable(
         table, ifExists: false,
-        (orReplace ? [.ifPossible(.dropKey(name))] : []) + [isOptional ? .ifPossible(change) : change])
+        (orReplace ? [.ifPossible(.dropKey(name))] : []) + (change.map { [isOptional ? .ifPossible($0) : $0] } ?? []))
     case ("create", "view"), ("alter", "view"):
       return .createView(
         try view(orReplace: orReplace || verb == "alter", isNew: verb == "create"), ifNotExists: isOptional,

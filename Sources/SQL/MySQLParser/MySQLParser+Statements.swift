@@ -200,6 +200,12 @@ extension MySQLParser {
     if scope == "global" || name.hasPrefix("@@global.") {
       // They can be set to what they always are.
       name = name.replacing("@@global.", with: "@@")
+      if name == "@@gtid_purged" {
+        try expect("=")
+        _ = try string()
+        parsed.omissions.append("GTID_PURGED is ignored: Kunlog is no replica of the dump's server")
+        return []
+      }
       guard ["@@event_scheduler", "@@log_bin_trust_function_creators"].contains(name) else {
         throw unsupported("SET GLOBAL")
       }

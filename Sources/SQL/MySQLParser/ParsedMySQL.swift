@@ -17,9 +17,12 @@ package struct ParsedMySQL: Sendable {
   package var relations: [RelationName] = []
   /// The accounts that it changes, if they name a particular host.
   var accountsWithHosts: [String] = []
+  /// For each clause of a definition that has no effect here, a sentence that says so.
+  var omissions: [String] = []
 
   package var warnings: [SQLError] {
     longNames.filter(\.isNew).flatMap { LongName.warnings(forNewName: $0.whole) }
+      + omissions.map { SQLError(.featureNotSupported, $0) }
       + accountsWithHosts.map {
         SQLError(
           .featureNotSupported, "The host in '\($0)' is ignored: the statement applies to this user from every host")

@@ -45,18 +45,22 @@ extension Analyzer {
       let (id, item) = try table(name, alias, outer)
       return (.relation(id), [item])
     case .subquery(let select, let isLateral, let alias, let location):
-      guard let alias else {
-        throw failure(
-          .syntaxError, "subquery in FROM must have an alias", at: location,
-          hint: "For example, FROM (SELECT ...) [AS] foo."
-        ).caused(by: .subqueryColumnCount)
+      guard alias != nil || mysql == nil else {
+        throw failure(.syntaxError, "subquery in FROM must have an alias", at: location).caused(
+          by: .subqueryColumnCount)
       }
+      if alias == nil { try requireLevel(FeatureLevel.postgreSQL18, for: "a subquery without an alias", at: location) }
       let query = try analyzeQuery(select, parent: isLateral ? scope : outer)
       let usesNeighbours =
         isLateral
         && !neighbours(scope, outer: outer).isDisjoint(with: QueryWalker.outerRelations(of: query, rangeTable))
-      let id = VariableOrder(analyzer: self).addToFrom(query, name: alias.name, isLateral: usesNeighbours)
-      return (.relation(id), [try scopeItem(id, alias.name, alias, at: location)])
+      let name = alias?.name ?? "unnamed_subquery"
+      let id = VariableOrder(analyzer: self).addToFrom(query, name: name, isLateral: usesNeighbours)
+      var item = try scopeItem(id, name, alias, at: location)
+      item.hasName = alias != nil
+      return (.relation(id), [item])
+    case .function(let calls, _, _, let alias, _, _) where calls[0].json?.columns.isEmpty == false:
+      return try JSONQueries.table(calls[0], alias, scope, self)
     case .function(let calls, _, _, let alias?, _, _) where mysql != nil && calls[0].name == ["_json_table"]:
       return try JSONTable(analyzer: self).item(calls[0], alias, scope)
     case .function(let calls, _, let hasOrdinality, let alias, let columns, let location):

@@ -52,7 +52,7 @@ extension Analyzer {
   /// Adds the relation of the catalog that a call returns; nil if it is another function.
   func catalogRelation(_ call: FunctionCall) -> Int? {
     guard call.arguments.isEmpty, let name = call.name.last, let relation = RecordFunction.relations[name],
-      let source = SystemRelations.relation(schema: "pg_catalog", name: relation)
+      let source = planner.session.systemRelations.relation(schema: "pg_catalog", name: relation)
     else { return nil }
     return rangeTable.add(
       RangeTable.Entry(

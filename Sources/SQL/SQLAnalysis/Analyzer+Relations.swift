@@ -52,7 +52,9 @@ extension Analyzer {
         dependencies.lacksMySQLSchema = planner.image.schema(named: "mysql") == nil
         return .virtual(virtual)
       }
-      if let virtual = SystemRelations.relation(schema: schema, name: name.name) { return .virtual(virtual) }
+      if let virtual = planner.session.systemRelations.relation(schema: schema, name: name.name) {
+        return .virtual(virtual)
+      }
       guard let stored = storedRelation(name.name, in: schema) else { continue }
       requireUsage(of: stored.schemaID)
       if name.isSelectedPartition, let new = MySQLTable.warning(forNamed: stored), !warnings.contains(new) {

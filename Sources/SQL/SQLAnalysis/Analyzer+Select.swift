@@ -223,7 +223,11 @@ extension Analyzer {
       {
         break
       }
-      let found = columns.indices.filter { isSameName(columns[$0].name, name[0]) }
+      var found = columns.indices.filter { isSameName(columns[$0].name, name[0]) }
+      // MySQL takes the first expression with that alias, before any column.
+      if mysql != nil, let computed = found.first(where: { if case .column = targets[$0] { false } else { true } }) {
+        found = [computed]
+      }
       guard let first = found.first else { break }
       if found.contains(where: { targets[$0] != targets[first] }) {
         throw failure(.ambiguousColumn, "\(kind.name) \"\(name[0])\" is ambiguous", at: location)

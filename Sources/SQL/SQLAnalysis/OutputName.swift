@@ -18,7 +18,7 @@ package struct OutputName {
         if case .field(let name) = step { return (name, 2) }
       }
       return strength(of: value)
-    case .function(let call): return (call.name.last, 2)
+    case .function(let call): return call.name == [JSONClauses.predicate] ? (nil, 0) : (call.name.last, 2)
     case .cast(let value, let type, _):
       let inner = strength(of: value)
       return inner.strength > 1 ? inner : (type.name.last, 1)

@@ -7,7 +7,7 @@ package final class Scope {
   package struct Column {
     package var name: String
     package var expression: TypedExpression
-    var isNotNull = false
+    package var isNotNull = false
     /// MySQL's `*` and NATURAL JOIN omit it.
     var isInvisible = false
     /// Its origin, for RowDescription.
@@ -34,9 +34,11 @@ package final class Scope {
     /// False if the item has no name, such as a join without an alias.
     package var hasName = true
     /// Whether an outer join may put nulls in the place of its row.
-    var mayBeMissing = false
+    package var mayBeMissing = false
     /// What holds if that row is not missing.
     var joinCondition: TypedExpression?
+    /// For OLD and NEW in RETURNING: whether there is such a row.
+    package var presence: TypedExpression?
     /// Whether it is a function of a plain type. Its name then stands for the value, not for a row.
     var isScalar = false
     /// Whether it is a join with an alias. In PostgreSQL 15, its missing row is a row of NULLs rather than NULL.
@@ -61,6 +63,8 @@ package final class Scope {
   /// Common tables by name, innermost last.
   var commonTables: [(name: String, id: Int)] = []
   var windows: [WindowDefinition] = []
+  /// In the RETURNING of MERGE: the value of `merge_action()`.
+  package var mergeAction: TypedExpression?
   /// The select list, whose names MySQL's dialect finds in HAVING and within expressions of GROUP BY and ORDER BY.
   var outputs: [Column] = []
   /// While MySQL's select list is analysed: its earlier entries, whose names its subqueries find.

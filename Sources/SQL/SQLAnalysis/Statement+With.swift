@@ -36,6 +36,6 @@ extension Statement {
     }
   }
 
-  /// Whether WITH contains an INSERT, UPDATE or DELETE.
+  /// Whether WITH contains an INSERT, UPDATE, DELETE or MERGE.
   package var writesInWith: Bool { with?.tables.contains { $0.statement.writtenRelation != nil } == true }
 }

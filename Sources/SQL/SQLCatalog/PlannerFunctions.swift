@@ -110,5 +110,6 @@ package enum PlannerFunctions {
 extension FunctionCatalog {
   /// The standard catalog, the compute node's own functions, and later additions. Their order gives them their oids.
   package static let planning = FunctionCatalog.standard.adding(
-    PlannerFunctions.signatures + FuzzySignatures.all + LaterSignatures.all + FunctionCatalog.asciiSignatures)
+    PlannerFunctions.signatures + FuzzySignatures.all + LaterSignatures.all + NewerSignatures.all
+      + FunctionCatalog.asciiSignatures)
 }

@@ -39,6 +39,7 @@ package struct RecordFunction: Sendable {
     pg_catalog pg_logical_slot_get_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:text
     pg_catalog pg_logical_slot_get_binary_changes name pg_lsn int4 => lsn:pg_lsn xid:xid data:bytea
     pg_catalog pg_partition_tree regclass => relid:regclass parentrelid:regclass isleaf:bool level:int4
+    pg_catalog pg_get_sequence_data regclass => last_value:int8 is_called:bool
     """
 
   /// The session computes its records, under its own name.

@@ -36,6 +36,8 @@ package struct SessionInfo: Sendable, Hashable {
     self.settings = settings
   }
 
+  package var version: PostgreSQLVersion { PostgreSQLVersion(setting: settings[PostgreSQLVersion.settingName]) }
+
   /// pg_dump empties its search path, and then turns this setting off.
   package var isDumping: Bool { settings["synchronize_seqscans"] == "off" && searchPath.allSatisfy(\.isEmpty) }
 }

@@ -55,7 +55,7 @@ package final class SessionNames: Sendable {
 
   /// The oid of a relation, including system relations, by schema and name.
   package func relationOID(schema: String, name: String) -> UInt32? {
-    if let system = SystemRelations.relation(schema: schema, name: name) { return system.oid }
+    if let system = session.systemRelations.relation(schema: schema, name: name) { return system.oid }
     guard let schema = image.schema(named: schema) else { return nil }
     return image.relationNames[RelationKey(schemaID: schema.id, name: name)]?.rawValue
   }
@@ -70,7 +70,7 @@ package final class SessionNames: Sendable {
 
   /// Schema and name of a relation of any kind.
   package func relationName(_ oid: UInt32) -> (schema: String, name: String)? {
-    if let system = SystemRelations.relation(oid: oid) { return (system.schema, system.name) }
+    if let system = session.systemRelations.relation(oid: oid) { return (system.schema, system.name) }
     switch image.relation(ObjectID(rawValue: oid)) {
     case .table(let table): return (schemaName(table.schemaID), table.name)
     case .index(let index): return (schemaName(index.schemaID), index.name)
@@ -100,6 +100,11 @@ package final class SessionNames: Sendable {
   }
 
   package func isVisible(_ function: FunctionDefinition) -> Bool { searchPath.contains(schemaName(function.schemaID)) }
+
+  /// The quoted name, with its schema unless that is in the search path.
+  package func qualified(_ name: String, in schema: ObjectID) -> String {
+    (searchPath.contains(schemaName(schema)) ? "" : Quoting.name(schemaName(schema)) + ".") + Quoting.name(name)
+  }
 
   package func name(of function: FunctionDefinition, isQualified: Bool = false) -> String {
     (isVisible(function) && !isQualified ? "" : Quoting.name(schemaName(function.schemaID)) + ".")

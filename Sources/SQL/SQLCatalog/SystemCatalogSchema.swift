@@ -1,7 +1,7 @@
 import CatalogLists
 import SQLTypes
 
-/// The columns of the system catalog's relations. Names, order, types and oids are PostgreSQL 15's, for clients that
+/// The columns of the system catalog's relations. Names, order, types and oids are PostgreSQL's, for clients that
 /// expect them; `tools/catalog` writes the lists.
 enum SystemCatalogSchema {
   struct Relation: Sendable {
@@ -11,6 +11,23 @@ enum SystemCatalogSchema {
     var columns: [VirtualRelation.Column]
   }
 
+  /// Those of a later version that differ from version 15's. A relation has the same oid in all versions.
+  static func changes(upTo version: Int) -> [Relation] {
+    var oids = Dictionary(relations.map { ($0.name[...], $0.oid) }) { first, _ in first }
+    var changed: [UInt32: Relation] = [:]
+    for line in CatalogChanges.text.split(separator: "\n") {
+      let words = line.split(separator: " ", maxSplits: 2)
+      let oid =
+        oids[words[1]] ?? firstLaterOID + UInt32(oids.values.count { $0 >= firstLaterOID && $0 < firstLaterOID + 50 })
+      oids[words[1]] = oid
+      if Int(words[0])! <= version { changed[oid] = relation("pg_catalog \(words[1]) \(oid) \(words[2])") }
+    }
+    return changed.values.sorted { $0.oid < $1.oid }
+  }
+
+  private static let firstLaterOID: UInt32 = 13_750
+
+  /// Those of version 15.
   static let relations: [Relation] = [CatalogTables.text, CatalogViews.text, InformationViews.text, own].flatMap {
     $0.split(separator: "\n").map(relation)
   }

@@ -30,7 +30,12 @@ package struct SystemFunction: Sendable {
 /// The functions of `pg_proc`: those that statements can call, numbered in the order of their tables, and those that
 /// read and write types, with PostgreSQL's oids.
 package enum SystemFunctions {
-  package static let all: [SystemFunction] = TypeFunctions.functions + callable
+  /// `plpgsql_call_handler`.
+  package static let handlerOID: UInt32 = 13_601
+
+  package static let all: [SystemFunction] =
+    TypeFunctions.functions + callable.filter { own in !TypeFunctions.functions.contains { $0.name == own.name } }
+    + [SystemFunction(oid: handlerOID, name: "plpgsql_call_handler", arguments: [], result: SQLType.void.oid)]
 
   package static func function(oid: UInt32) -> SystemFunction? { byOID[oid] }
 

@@ -7,7 +7,7 @@ extension SystemRelations {
     [
       "pg_authid", "pg_shadow", "pg_statistic", "pg_statistic_ext_data", "pg_largeobject", "pg_user_mapping",
       "pg_hba_file_rules", "pg_ident_file_mappings", "pg_file_settings", "pg_config",
-    ].compactMap { relation(schema: "pg_catalog", name: $0)?.oid })
+    ].compactMap { of(.v15).relation(schema: "pg_catalog", name: $0)?.oid })
 
   /// Whether the relation is a system relation that not everybody may read.
   package static func isRestricted(_ id: ObjectID) -> Bool { id < .firstUser && restricted.contains(id.rawValue) }

@@ -7,6 +7,9 @@ final class JSONTape {
   struct Token {
     enum Kind: UInt8 { case object, array, string, escapedString, number, yes, no, null }
     var kind: Kind
+    /// Whether it is the name of a field, and whether somebody has asked for that field.
+    var isKey = false
+    var isRead = false
     /// The first byte: for a string, the one after the opening quote.
     var start: UInt32
     var lengthBytes: UInt32
@@ -35,7 +38,7 @@ final class JSONTape {
 
   /// The outermost value.
   var root: JSONValue? {
-    isValid ? tokens.withUnsafeBufferPointer { JSONValue(tokens: $0.baseAddress!, bytes: bytes, index: 0) } : nil
+    isValid ? tokens.withUnsafeMutableBufferPointer { JSONValue(tokens: $0.baseAddress!, bytes: bytes, index: 0) } : nil
   }
 
   /// Fills `tokens`; returns false if the text is not JSON or nested too deeply.
@@ -59,7 +62,11 @@ final class JSONTape {
       case UInt8(ascii: "\""):
         guard let end = scanString(from: at + 1) else { return false }
         at = end
-      case UInt8(ascii: ","), UInt8(ascii: ":"), UInt8(ascii: " "), UInt8(ascii: "\n"):
+      case UInt8(ascii: ":"):
+        guard !tokens.isEmpty else { return false }
+        tokens[tokens.count - 1].isKey = true
+        at += 1
+      case UInt8(ascii: ","), UInt8(ascii: " "), UInt8(ascii: "\n"):
         at += 1
       default:
         at = scanWord(from: at)

@@ -1,7 +1,7 @@
 /// A value of a `JSONTape`, valid as long as the tape. Missing and mistyped fields return their default, since the
 /// parser omits fields that are zero, false or empty.
 struct JSONValue {
-  let tokens: UnsafePointer<JSONTape.Token>
+  let tokens: UnsafeMutablePointer<JSONTape.Token>
   let bytes: UnsafePointer<UInt8>
   let index: Int
 
@@ -15,7 +15,10 @@ struct JSONValue {
     let end = Int(token.next)
     var at = index + 1
     while at + 1 < end {
-      if matches(tokens[at], key) { return self.at(at + 1) }
+      if matches(tokens[at], key) {
+        tokens[at].isRead = true
+        return self.at(at + 1)
+      }
       at = Int(tokens[at + 1].next)
     }
     return nil
@@ -46,7 +49,30 @@ struct JSONValue {
   /// A node is an object with one field, named after its type; nil for `{}`, a null pointer.
   var node: (type: String, body: JSONValue)? {
     guard token.kind == .object, Int(token.next) > index + 2 else { return nil }
+    tokens[index + 1].isRead = true
     return (at(index + 1).string, at(index + 2))
+  }
+
+  /// Counts all its fields as read, at every depth.
+  func skip() { for place in index..<Int(token.next) { tokens[place].isRead = true } }
+
+  /// The first field that nobody has asked for and that matters, with the name of the node or field around it.
+  func firstUnreadField(mattering matters: (_ owner: String, _ name: String) -> Bool) -> (owner: String, name: String)?
+  {
+    var (place, around) = (index, [Int]())
+    while place < Int(token.next) {
+      defer { place += 1 }
+      guard tokens[place].isKey else { continue }
+      while let last = around.last, Int(tokens[last + 1].next) <= place { around.removeLast() }
+      if tokens[place].isRead {
+        around.append(place)
+        continue
+      }
+      let field = (owner: around.last.map { at($0).string } ?? "", name: at(place).string)
+      if matters(field.owner, field.name) { return field }
+      place = Int(tokens[place + 1].next) - 1
+    }
+    return nil
   }
 
   /// A string's characters; empty for anything else.

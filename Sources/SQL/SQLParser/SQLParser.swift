@@ -2,10 +2,14 @@ import CPgQuery
 import SQLTree
 import SQLTypes
 
-/// Parses SQL text with PostgreSQL's own grammar (libpg_query 15). Callable from any thread.
+/// Parses SQL text with PostgreSQL's own grammar (libpg_query). Callable from any thread.
 package enum SQLParser {
+  /// The version of PostgreSQL whose trees `TreeBuilder` reads. tools/grammar pins the library.
+  package static let grammarVersion: Int64 = 180_006
   /// The maximum length of a text in bytes; a longer one is SQLSTATE 54000.
   package static let maximumTextBytes = 64 << 20
+  /// The maximum number of words, values and signs in a text. Each needs up to 150 bytes of JSON.
+  private static let maximumTokens = 4_000_000
   /// The maximum nesting of expressions, queries and joins; more is SQLSTATE 54001.
   package static let maximumDepth = 500
 
@@ -15,8 +19,29 @@ package enum SQLParser {
   ///   supports; 22021 for a NUL; 54000 and 54001 for a text that is too long or too complex.
   package static func parse(_ text: String) throws(SQLError) -> [ParsedStatementText] {
     try checkSize(of: text)
-    let result = text.withCString { pg_query_parse($0) }
+    do { return try parse(text, masked: FormerNames.masked(text, all: false)) } catch {
+      guard error.sqlState == .syntaxError, let masked = FormerNames.masked(text, all: true),
+        let statements = try? parse(text, masked: masked)
+      else { throw error }
+      return statements
+    }
+  }
+
+  /// Why the linked library must not be used; nil if it is the expected one.
+  package static func mismatch(expecting expected: Int64 = grammarVersion) -> String? {
+    let result = pg_query_parse("")
     defer { pg_query_free_parse_result(result) }
+    let tape = result.parse_tree.map { JSONTape($0) }
+    let found = withExtendedLifetime(tape) { tape?.root?.integer("version") ?? 0 }
+    guard found != expected else { return nil }
+    return "this program was made for the grammar of PostgreSQL \(expected), but is linked with that of \(found): "
+      + "build it again with tools/build"
+  }
+
+  private static func parse(_ text: String, masked: [UInt8]?) throws(SQLError) -> [ParsedStatementText] {
+    let result = withInput(text, masked, pg_query_parse)
+    defer { pg_query_free_parse_result(result) }
+    if masked != nil { FormerNames.unmask(result.error?.pointee.message ?? result.parse_tree) }
     if let failure = result.error { throw syntaxError(failure.pointee) }
     guard let json = result.parse_tree else { throw SQLError(.internalError, "the parser returned no tree") }
     do {
@@ -26,15 +51,11 @@ package enum SQLParser {
     }
   }
 
-  /// The text with its literals replaced by `$1`, `$2` …, equal for statements that differ only in literals.
-  ///
-  /// - Throws: as `parse`.
-  package static func normalize(_ text: String) throws(SQLError) -> String {
-    try checkSize(of: text)
-    let result = text.withCString { pg_query_normalize($0) }
-    defer { pg_query_free_normalize_result(result) }
-    if let failure = result.error { throw syntaxError(failure.pointee) }
-    return String(cString: result.normalized_query)
+  private static func withInput<Result>(_ text: String, _ masked: [UInt8]?, _ body: (UnsafePointer<CChar>?) -> Result)
+    -> Result
+  {
+    guard let masked else { return text.withCString(body) }
+    return masked.withUnsafeBytes { body($0.assumingMemoryBound(to: CChar.self).baseAddress) }
   }
 
   /// A hash of the statement's structure, equal for statements that differ only in literals and spacing.
@@ -42,7 +63,9 @@ package enum SQLParser {
   /// - Throws: as `parse`.
   package static func fingerprint(_ text: String) throws(SQLError) -> UInt64 {
     try checkSize(of: text)
-    let result = text.withCString { pg_query_fingerprint($0) }
+    // Since version 18, a fingerprint is by default the same for tables with the same alias.
+    let options = PG_QUERY_FINGERPRINT_RANGEVAR_IGNORE_ALIASES | PG_QUERY_FINGERPRINT_RANGEVAR_INCLUDE_SCHEMA
+    let result = withInput(text, FormerNames.masked(text, all: false)) { pg_query_fingerprint_opts($0, 0, options) }
     defer { pg_query_free_fingerprint_result(result) }
     if let failure = result.error { throw syntaxError(failure.pointee) }
     return result.fingerprint
@@ -94,23 +117,20 @@ package enum SQLParser {
     }
   }
 
-  /// The parser recurses in C over the whole tree: refuse in advance what could overflow the stack.
   private static func checkSize(of text: String) throws(SQLError) {
-    var text = text
-    let complexity: TextComplexity? = text.withUTF8 { bytes in
-      guard bytes.count <= maximumTextBytes else { return nil }
-      guard !bytes.contains(0) else { return TextComplexity(hasNUL: true) }
-      return bytes.count < TextComplexity.harmlessBytes ? TextComplexity() : TextComplexity(of: bytes)
-    }
-    guard let complexity else {
+    guard text.utf8.count <= maximumTextBytes else {
       throw SQLError(
         .programLimitExceeded, "statement is longer than \(maximumTextBytes) bytes",
         hint: "Send large values as parameters, and many rows with COPY.")
     }
-    if complexity.hasNUL {
-      throw SQLError(.characterNotInRepertoire, "invalid byte sequence for encoding \"UTF8\": 0x00")
+    var text = text
+    let (hasNUL, tokens) = text.withUTF8 { bytes in
+      var (scanner, count) = (SQLScanner(bytes), 0)
+      while bytes.count > maximumTokens, scanner.next() != nil { count += 1 }
+      return (bytes.contains(0), count)
     }
-    if complexity.isExcessive { throw .tooComplex }
+    if hasNUL { throw SQLError(.characterNotInRepertoire, "invalid byte sequence for encoding \"UTF8\": 0x00") }
+    if tokens > maximumTokens { throw .tooComplex }
   }
 
   private static func build(
@@ -132,8 +152,11 @@ package enum SQLParser {
   private static func syntaxError(_ failure: PgQueryError) -> SQLError {
     let message = failure.message.map { String(cString: $0) } ?? "syntax error"
     let position = failure.cursorpos > 0 ? Int(failure.cursorpos) : nil
-    // Bison's stack, which limits the nesting of parentheses.
-    if message.hasPrefix("memory exhausted") { return .tooComplex.at(position) }
+    // Bison's stack limits the nesting of parentheses, and the thread's stack the depth of a tree.
+    if message.hasPrefix("memory exhausted") || message.hasPrefix("stack depth") { return .tooComplex.at(position) }
+    if message.hasPrefix("unrecognized partitioning strategy") {
+      return SQLError(.invalidParameterValue, message, position: position)
+    }
     if message.hasSuffix("not yet implemented") || message.hasSuffix("not supported") {
       return SQLError(.featureNotSupported, message, position: position)
     }

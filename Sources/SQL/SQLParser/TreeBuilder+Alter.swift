@@ -39,7 +39,7 @@ extension TreeBuilder {
       switch command.string("subtype") {
       case "AT_SetRelOptions": statement.set += options(list)
       case "AT_ResetRelOptions": statement.reset += options(list)
-      case "AT_SetStatistics" where setsIndexOptions: break
+      case "AT_SetStatistics" where setsIndexOptions: command.skip()
       default: statement.actions.append(try tableAction(command))
       }
     }
@@ -108,7 +108,8 @@ extension TreeBuilder {
       guard let definition else { break }
       return .inherit(relationNode(definition), command.string("subtype") == "AT_AddInherit")
     case "AT_AlterConstraint":
-      guard let constraint = definition?["Constraint"] else { break }
+      guard let constraint = definition?["ATAlterConstraint"] else { break }
+      if constraint.flag("alterEnforceability") { throw unsupported("ALTER CONSTRAINT … ENFORCED") }
       return .alterConstraint(
         constraint.string("conname"), isDeferrable: constraint.flag("deferrable"),
         isInitiallyDeferred: constraint.flag("initdeferred"))
@@ -117,11 +118,14 @@ extension TreeBuilder {
     case "AT_SetUnLogged": return .setLogged(false)
     case "AT_DropOids", "AT_SetStatistics", "AT_SetStorage", "AT_SetCompression",
       "AT_SetOptions", "AT_ResetOptions", "AT_DropCluster":
+      command.skip()
       return .withoutEffect
     case "AT_ReplicaIdentity":
       guard let identity = definition?["ReplicaIdentityStmt"] else { break }
       return .replicaIdentity(identity.string("identity_type"), index: identity.string("name"))
-    case let other: return .unsupported("ALTER TABLE … \(Self.words(String(other.dropFirst(3))))")
+    case let other:
+      command.skip()
+      return .unsupported("ALTER TABLE … \(Self.words(String(other.dropFirst(3))))")
     }
     throw SQLError(.internalError, "ALTER TABLE without a definition")
   }
@@ -132,6 +136,7 @@ extension TreeBuilder {
     case "OBJECT_INDEX": .index
     case "OBJECT_SEQUENCE": .sequence
     case "OBJECT_VIEW": .view
+    case "OBJECT_MATVIEW": .materializedView
     case "OBJECT_SCHEMA": .schema
     case "OBJECT_DATABASE": .database
     default: nil

@@ -29,6 +29,7 @@ extension TreeBuilder {
     try checkTablespace(body.optionalString("tablespacename"))
     if body["accessMethod"] != nil { table.unsupported = "USING in CREATE TABLE" }
     table.options = options(body.list("options"))
+    if table.unsupported != nil { body.skip() }
     try applyDumpComment(to: &table)
     return .createTable(table)
   }
@@ -66,6 +67,7 @@ extension TreeBuilder {
     constraint.isNoInherit = body.flag("is_no_inherit")
     constraint.includedColumns = body.names("including")
     constraint.nullsAreEqual = body.flag("nulls_not_distinct")
+    constraint.isVirtual = body.string("generated_kind") == "v"
     constraint.indexName = body.optionalString("indexname")
     let isKey = constraint.isKey || body.string("contype") == "CONSTR_EXCLUSION"
     constraint.isDeferrable = isKey && (body.flag("deferrable") || body.flag("initdeferred"))
@@ -74,19 +76,21 @@ extension TreeBuilder {
   }
 
   private func constraintKind(_ body: JSONValue) throws(SQLError) -> ConstraintDeclaration.Kind {
+    if ["CONSTR_CHECK", "CONSTR_FOREIGN"].contains(body.string("contype")), !body.flag("is_enforced") {
+      throw unsupported("NOT ENFORCED", at: body.location)
+    }
     if body.string("contype") == "CONSTR_FOREIGN" { return .foreignKey(try foreignKey(body)) }
     let isKey = ["CONSTR_PRIMARY", "CONSTR_UNIQUE", "CONSTR_EXCLUSION"].contains(body.string("contype"))
     if !isKey, body.flag("deferrable") || body.flag("initdeferred") { return .unsupported("DEFERRABLE") }
     switch body.string("contype") {
     case "CONSTR_NULL": return .null
-    case "CONSTR_NOTNULL": return .notNull
+    case "CONSTR_NOTNULL": return body.names("keys").first.map { .notNullColumn($0) } ?? .notNull
     case "CONSTR_DEFAULT": return .defaultValue(try required(body["raw_expr"]))
     case "CONSTR_IDENTITY":
       return .identity(isAlways: body.string("generated_when") == "a", options: options(body.list("options")))
     case "CONSTR_GENERATED": return .generated(try required(body["raw_expr"]))
     case "CONSTR_CHECK": return .check(try required(body["raw_expr"]))
     case "CONSTR_PRIMARY", "CONSTR_UNIQUE":
-
       return body.string("contype") == "CONSTR_PRIMARY" ? .primaryKey(body.names("keys")) : .unique(body.names("keys"))
     case "CONSTR_EXCLUSION": return .exclusion(try exclusion(body))
     case "CONSTR_ATTR_NOT_DEFERRABLE", "CONSTR_ATTR_IMMEDIATE": return .unsupported("NOT DEFERRABLE")
@@ -95,15 +99,12 @@ extension TreeBuilder {
   }
 
   private func partitionClause(_ body: JSONValue) throws(SQLError) -> PartitionClause {
-    let strategy: PartitionClause.Strategy
-    switch body.string("strategy").lowercased() {
-    case "hash": strategy = .hash
-    case "range": strategy = .range
-    case "list": strategy = .list
-    case let other:
-      throw SQLError(
-        .invalidTableDefinition, "unrecognized partitioning strategy \"\(other)\"", position: body.location + 1)
-    }
+    let strategy: PartitionClause.Strategy =
+      switch body.string("strategy") {
+      case "PARTITION_STRATEGY_HASH": .hash
+      case "PARTITION_STRATEGY_LIST": .list
+      default: .range
+      }
     let keys = try all(body.list("partParams")) { (value) throws(SQLError) -> PartitionClause.Key in
       let element = value["PartitionElem"] ?? value
       if !element.list("opclass").isEmpty { throw self.unsupported("an operator class", at: element.location) }

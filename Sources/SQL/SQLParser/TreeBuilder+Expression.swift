@@ -62,8 +62,8 @@ extension TreeBuilder {
     case "List": return .row(try expressions(body.list("items")), location: location)
     case "CurrentOfExpr": throw unsupported("WHERE CURRENT OF")
     case "XmlExpr", "XmlSerialize": throw unsupported("XML", at: location)
-    // Unreachable: the grammar has no other expression.
-    default: throw unsupported(Self.words(type), at: location)
+    case "MergeSupportFunc": return .function(FunctionCall(name: ["merge_action"], arguments: [], location: location))
+    default: return try jsonExpression(type, body)
     }
   }
 
@@ -83,16 +83,38 @@ extension TreeBuilder {
   func constant(_ body: JSONValue) -> Expression {
     let location = body.location
     if body.flag("isnull") { return .constant(.null, location: location) }
-    if let value = body["ival"] {
-      let number = value["ival"]?.integer ?? integerInText(at: location)
-      return .constant(.integer(number), location: location)
-    }
+    if let value = body["ival"] { return .constant(.integer(value.integer("ival")), location: location) }
     if let value = body["sval"] { return .constant(.string(value.string("sval")), location: location) }
-    if let value = body["fval"] { return .constant(.decimal(value.string("fval")), location: location) }
+    if let value = body["fval"] { return .constant(.decimal(Self.decimal(value.string("fval"))), location: location) }
     if let value = body["boolval"] { return .constant(.boolean(value.flag("boolval")), location: location) }
     if let value = body["bsval"] { return .constant(.bitString(value.string("bsval")), location: location) }
     return .constant(.null, location: location)
   }
+
+  /// A number without underscores, and in base 10 if it was written in base 2, 8 or 16.
+  static func decimal(_ written: String) -> String {
+    guard written.utf8.contains(where: { $0 > UInt8(ascii: "9") && $0 | 0x20 != UInt8(ascii: "e") }) else {
+      return written
+    }
+    let (sign, text) = (written.prefix { $0 == "-" }, written.drop { $0 == "-" }.lowercased().filter { $0 != "_" })
+    guard let base = ["0x": 16, "0o": 8, "0b": 2][text.prefix(2)] else { return sign + text }
+    // Groups of nine decimal digits, the lowest first.
+    var groups = [0]
+    for digit in text.dropFirst(2).prefix(maximumDigits) {
+      var carry = digit.hexDigitValue ?? 0
+      for place in groups.indices {
+        (carry, groups[place]) = (groups[place] * base + carry).quotientAndRemainder(dividingBy: 1_000_000_000)
+      }
+      if carry > 0 { groups.append(carry) }
+    }
+    // The analysis refuses a number of that size.
+    guard text.count - 2 <= maximumDigits else { return "1e999999" }
+    return sign + String(groups.removeLast())
+      + groups.reversed().map { String(1_000_000_000 + $0).dropFirst() }.joined()
+  }
+
+  /// The conversion takes quadratic time.
+  private static let maximumDigits = 4096
 
   private func columnReference(_ body: JSONValue) -> Expression {
     var names: [String] = []
@@ -240,6 +262,10 @@ extension TreeBuilder {
   /// A function call with its aggregate and window clauses.
   func call(_ body: JSONValue) throws(SQLError) -> FunctionCall {
     var call = FunctionCall(name: body.names("funcname"), arguments: [], location: body.location)
+    // The grammar adds the schema, which would hide a user's function.
+    if call.name == ["pg_catalog", "json_object"], bytes[call.location] | 0x20 == UInt8(ascii: "j") {
+      call.name.removeFirst()
+    }
     for (index, argument) in body.list("args").enumerated() {
       if let named = argument["NamedArgExpr"] {
         call.argumentNames[index] = named.string("name")
@@ -259,7 +285,7 @@ extension TreeBuilder {
   }
 
   /// `OVER w` stores the window's name in `name`, `OVER (w …)` in `refname`: both are references.
-  private func overClause(_ value: JSONValue) throws(SQLError) -> WindowDefinition {
+  func overClause(_ value: JSONValue) throws(SQLError) -> WindowDefinition {
     var window = try windowDefinition(value)
     if let name = window.name {
       window.baseName = name

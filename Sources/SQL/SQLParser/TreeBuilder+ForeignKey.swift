@@ -31,6 +31,8 @@ extension TreeBuilder {
     var constraints: [ConstraintDeclaration] = []
     for value in values {
       let body = value["Constraint"] ?? value
+      if body.string("contype") == "CONSTR_ATTR_NOT_ENFORCED" { throw unsupported("NOT ENFORCED", at: body.location) }
+      if body.string("contype") == "CONSTR_ATTR_ENFORCED" { continue }
       if constraints.last?.isKey == true, body.string("contype").hasPrefix("CONSTR_ATTR_") {
         let words = ["CONSTR_ATTR_DEFERRABLE", "CONSTR_ATTR_DEFERRED"]
         if words.contains(body.string("contype")) { constraints[constraints.count - 1].isDeferrable = true }

@@ -10,7 +10,15 @@ extension TreeBuilder {
     var statement = GrantStatement(
       isGrant: body.flag("is_grant"), [], on: .role, .named(privileges.map { RelationName(name: $0.name) }),
       grantees: grantees(body.list("grantees") + body.list("grantee_roles")),
-      hasOption: body.flag("grant_option") || body.flag("admin_opt"))
+      hasOption: body.flag("grant_option"))
+    for option in options(body.list("opt")) {
+      switch (option.name, option.value == .boolean(true)) {
+      case ("admin", let isOn): statement.hasOption = isOn || !statement.isGrant
+      case ("inherit", let isOn) where statement.isGrant: statement.inherits = isOn
+      case ("set", true): break
+      default: throw unsupported("this use of a membership's \(option.name.uppercased()) option", at: option.location)
+      }
+    }
     if type == "GrantRoleStmt" { return statement }
 
     let word = body.string("objtype").dropFirst("OBJECT_".count).lowercased()

@@ -171,6 +171,7 @@ extension TreeBuilder {
           location: -1)
       case "RangeFunction": return try self.functionItem(body)
       case "JoinExpr": return .join(try self.join(body))
+      case "JsonTable": return try self.jsonTable(body)
       case "RangeTableSample": return try self.sample(body)
       case "RangeTableFunc": throw self.unsupported("XMLTABLE", at: body.location)
       // Unreachable: the grammar has no other entry of FROM.
@@ -185,11 +186,11 @@ extension TreeBuilder {
       // Each entry is a list of the call and its column definitions (only in ROWS FROM), which are usually null.
       let items = entry["List"]?.list("items") ?? []
       guard let first = items.first else { continue }
-      guard let function = first["FuncCall"] else { throw unsupported("an SQL value function in FROM") }
+      guard case .function(let call) = try expression(first) else { throw unsupported("an SQL value function in FROM") }
       if items.count > 1, items[1].node != nil {
-        throw unsupported("a column definition list in ROWS FROM", at: function.location)
+        throw unsupported("a column definition list in ROWS FROM", at: call.location)
       }
-      calls.append(try call(function))
+      calls.append(call)
     }
     let columns = try all(body.list("coldeflist")) { (value) throws(SQLError) in
       let column = value["ColumnDef"] ?? value

@@ -33,6 +33,7 @@ extension TreeBuilder {
       if let statement = try routineStatement(type, body) { return statement }
       if let statement = try definition(type, body) { return statement }
       if let statement = try session(type, body) { return statement }
+      body.skip()
       return .unsupported(Self.statementName(type, body), location: statementStart)
     }
   }
@@ -232,9 +233,8 @@ extension TreeBuilder {
     guard let (type, value) = body["arg"]?.node else { return .none }
     switch type {
     case "String": return .string(value.string("sval"))
-    case "Integer":
-      return .integer(value["ival"]?.integer ?? integerInText(at: body.location, skippingWords: true))
-    case "Float": return .decimal(value.string("fval"))
+    case "Integer": return .integer(value.integer("ival"))
+    case "Float": return .decimal(Self.decimal(value.string("fval")))
     case "Boolean": return .boolean(value.flag("boolval"))
     case "A_Star": return .star
     case "TypeName": return .name(value.names("names"))

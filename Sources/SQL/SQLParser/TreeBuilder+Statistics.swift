@@ -15,7 +15,7 @@ extension TreeBuilder {
     let action: StatisticsStatement.Action
     switch type {
     case "CreateStatsStmt": action = try statisticsDefinition(body)
-    case "AlterStatsStmt": action = .setTarget(body.integer("stxstattarget"))
+    case "AlterStatsStmt": action = .setTarget(body["stxstattarget"]?["Integer"]?.integer("ival") ?? -1)
     case "RenameStmt": action = .rename(body.string("newname"))
     case "AlterObjectSchemaStmt": action = .setSchema(body.string("newschema"))
     case "AlterOwnerStmt": action = .setOwner(try roleName(body["newowner"]))

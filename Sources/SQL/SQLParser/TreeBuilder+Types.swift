@@ -3,10 +3,25 @@ import SQLTypes
 
 /// CREATE and ALTER of types, domains and extensions. nil: a statement that is not supported.
 extension TreeBuilder {
+  private func createRange(_ body: JSONValue) throws(SQLError) -> TypeStatement {
+    var subtype: TypeName?
+    for option in body.list("params").compactMap({ $0["DefElem"] }) {
+      switch option.string("defname") {
+      case "subtype": subtype = try typeName(option["arg"]?["TypeName"])
+      // One is a hint for PostgreSQL's indexes. The other names a type that Kunlog does not make.
+      case "subtype_diff", "multirange_type_name": option.skip()
+      case let name: throw unsupported("a range type with \(name.uppercased())", at: option.location)
+      }
+    }
+    guard let subtype else { throw SQLError(.syntaxError, "type attribute \"subtype\" is required") }
+    return .createRange(objectName(body.names("typeName")), subtype: subtype)
+  }
+
   func typeStatement(_ type: String, _ body: JSONValue) throws(SQLError) -> Statement? {
     switch type {
     case "CreateEnumStmt":
       return .type(.createEnum(objectName(body.names("typeName")), labels: body.names("vals")))
+    case "CreateRangeStmt": return .type(try createRange(body))
     case "AlterEnumStmt":
       let name = objectName(body.names("typeName"))
       if let old = body.optionalString("oldVal") {
@@ -53,7 +68,8 @@ extension TreeBuilder {
     case "O": return .notNull(true)
     case "C":
       guard let constraint = body["def"]?["Constraint"] else { return nil }
-      return .addConstraint(try self.constraint(constraint))
+      let added = try self.constraint(constraint)
+      return constraint.string("contype") == "CONSTR_NOTNULL" ? .notNull(true) : .addConstraint(added)
     case "X": return .dropConstraint(name, ifExists: body.flag("missing_ok"))
     case "V": return .validateConstraint(name)
     default: return nil

@@ -13,7 +13,7 @@ extension TreeBuilder {
     statement.with = try withClause(body["withClause"])
     statement.overriding = overriding(body)
     statement.onConflict = try onConflict(body["onConflictClause"])
-    statement.returning = try targets(body.list("returningList"))
+    (statement.returning, statement.rowAliases) = try returning(body)
     return .insert(statement)
   }
 
@@ -25,7 +25,7 @@ extension TreeBuilder {
     statement.with = try withClause(body["withClause"])
     statement.from = try fromItems(body.list("fromClause"))
     statement.condition = try optionalExpression(body["whereClause"])
-    statement.returning = try targets(body.list("returningList"))
+    (statement.returning, statement.rowAliases) = try returning(body)
     return .update(statement)
   }
 
@@ -35,7 +35,7 @@ extension TreeBuilder {
     statement.with = try withClause(body["withClause"])
     statement.using = try fromItems(body.list("usingClause"))
     statement.condition = try optionalExpression(body["whereClause"])
-    statement.returning = try targets(body.list("returningList"))
+    (statement.returning, statement.rowAliases) = try returning(body)
     return .delete(statement)
   }
 
@@ -57,11 +57,30 @@ extension TreeBuilder {
         case "CMD_DELETE": .delete
         default: .nothing
         }
+      let match: MergeStatement.Match =
+        switch clause.string("matchKind") {
+        case "MERGE_WHEN_MATCHED": .both
+        case "MERGE_WHEN_NOT_MATCHED_BY_SOURCE": .targetOnly
+        default: .sourceOnly
+        }
       statement.clauses.append(
-        .init(isMatched: clause.flag("matched"), condition: try optionalExpression(clause["condition"]), action: action)
-      )
+        .init(match: match, condition: try optionalExpression(clause["condition"]), action: action))
     }
+    (statement.returning, statement.rowAliases) = try returning(body)
     return .merge(statement)
+  }
+
+  private func returning(_ body: JSONValue) throws(SQLError) -> ([SelectTarget], RowAliases) {
+    var aliases = RowAliases()
+    for option in body["returningClause"]?.list("options").compactMap({ $0["ReturningOption"] }) ?? [] {
+      let isOld = option.string("option") == "RETURNING_OPTION_OLD"
+      guard (isOld ? aliases.old : aliases.new) == nil else {
+        throw SQLError(
+          .syntaxError, "\(isOld ? "OLD" : "NEW") cannot be specified multiple times", position: option.location + 1)
+      }
+      if isOld { aliases.old = option.string("value") } else { aliases.new = option.string("value") }
+    }
+    return (try targets(body["returningClause"]?.list("exprs") ?? []), aliases)
   }
 
   private func overriding(_ body: JSONValue) -> InsertStatement.Overriding {

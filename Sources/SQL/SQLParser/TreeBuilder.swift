@@ -41,8 +41,10 @@ final class TreeBuilder {
     }
     statementEnd = end
     guard let node = raw["stmt"] else { throw SQLError(.internalError, "a statement without a tree") }
-    return ParsedStatementText(
-      statement: try statement(node), startByte: statementStart, lengthBytes: end - statementStart)
+    var statement = try statement(node)
+    if case .unsupported = statement { node.skip() }
+    if let clause = UnreadFields.first(in: node) { statement = .unsupported(clause, location: statementStart) }
+    return ParsedStatementText(statement: statement, startByte: statementStart, lengthBytes: end - statementStart)
   }
 
   /// Converts the nodes of a list, in order.
@@ -53,27 +55,5 @@ final class TreeBuilder {
     results.reserveCapacity(values.count)
     for value in values { results.append(try body(value)) }
     return results
-  }
-
-  /// The value of a negative integer constant, which the parser's JSON omits (it contains only positive ones): it is
-  /// read from the text at its location, since the grammar has folded signs and parentheses into the number.
-  ///
-  /// - Parameter skippingWords: the location is that of a keyword or name before the number.
-  func integerInText(at location: SourceLocation, skippingWords: Bool = false) -> Int64 {
-    guard location >= 0, location < bytes.count else { return 0 }
-    return bytes.withUnsafeBufferPointer { all in
-      var scanner = SQLScanner(all, from: location)
-      while let token = scanner.next() {
-        switch token.kind {
-        case .number:
-          return -(Int64(String(decoding: all[token.start..<token.end], as: UTF8.self)) ?? 0)
-        case .sign where !scanner.isSign(token, UInt8(ascii: ",")) && !scanner.isSign(token, UInt8(ascii: ";")):
-          continue
-        case .word where skippingWords, .quotedName where skippingWords: continue
-        default: return 0
-        }
-      }
-      return 0
-    }
   }
 }

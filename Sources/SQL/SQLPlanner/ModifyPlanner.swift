@@ -27,18 +27,19 @@ struct ModifyPlanner {
   init(_ statement: UpdateStatement, _ analyzer: Analyzer, heir: TableDefinition? = nil) throws(SQLError) {
     try self.init(
       analyzer, statement.table, statement.alias, statement.with, statement.from, statement.condition,
-      statement.returning, assignments: statement.assignments, statement.mysql, heir)
+      (statement.returning, statement.rowAliases), assignments: statement.assignments, statement.mysql, heir)
   }
 
   init(_ statement: DeleteStatement, _ analyzer: Analyzer, heir: TableDefinition? = nil) throws(SQLError) {
     try self.init(
       analyzer, statement.table, statement.alias, statement.with, statement.using, statement.condition,
-      statement.returning, assignments: nil, statement.mysql, heir)
+      (statement.returning, statement.rowAliases), assignments: nil, statement.mysql, heir)
   }
 
   private init(
     _ analyzer: Analyzer, _ name: RelationName, _ alias: String?, _ with: WithClause?, _ items: [FromItem],
-    _ written: Expression?, _ targets: [SelectTarget], assignments: [Assignment]?, _ mysql: MySQLModification?,
+    _ written: Expression?, _ returning: ([SelectTarget], RowAliases), assignments: [Assignment]?,
+    _ mysql: MySQLModification?,
     _ heir: TableDefinition?
   ) throws(SQLError) {
     let (event, isAmongItems) = (assignments == nil ? Trigger.Kind.delete : .update, mysql?.targets.isEmpty == false)
@@ -60,7 +61,8 @@ struct ModifyPlanner {
     (from, condition) = CheckedRows(analyzer: analyzer).placed(
       joined, try written.map(rows.rowCondition), target: rows.target.relation, values: Array(action.values.values),
       limitedBy: limit == nil ? nil : orderBy)
-    rows.returning = try analyzer.writes.returningTargets(targets, rows.scope)
+    try rows.analyzeReturning(returning.0, returning.1)
+    if !rows.returnedColumns.isEmpty { isWatched = true }
     self.rows = rows
     assigned = action.values
     if !rows.target.isView { try analyzer.writes.addGenerated(to: &assigned, table, relation: target) }

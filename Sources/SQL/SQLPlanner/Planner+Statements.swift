@@ -73,7 +73,10 @@ extension Planner {
       let isReferenced = try analyzer.writes.replacesReferenced(insert)
       let maySkip = try analyzer.writes.maySkipViolations(insert)
       let hidesValues = try analyzer.writes.hidesUsedValues(insert)
-      if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced || maySkip || hidesValues {
+      let namesRows = !RowwisePlanner.rowNames(in: insert.returning, insert.rowAliases, analyzer).isEmpty
+      if try analyzer.writes.isRowwise(insert.table, events) || byRow || isReferenced || maySkip || hidesValues
+        || namesRows
+      {
         let planner = try RowwisePlanner(
           insert.table, alias: insert.alias, insert.with, .insert, analyzer,
           among: analyzer.writes.joinedView(of: insert), assigning: insert.columns.first?.column)
@@ -94,7 +97,8 @@ extension Planner {
       _ = try (analyzer.writes.isRowwise(merge.table, []), analyzer.writtenTable(merge.table))
       try analyzer.writes.refuseHeirs(of: merge.table, .update, in: "MERGE")
       let planner = try RowwisePlanner(merge.table, alias: merge.alias, merge.with, .update, analyzer)
-      (plan, columns) = (.write(.rowwise(try planner.plan(merge))), [])
+      plan = .write(.rowwise(try planner.plan(merge)))
+      columns = planner.returning.columns
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()

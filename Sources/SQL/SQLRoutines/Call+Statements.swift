@@ -198,13 +198,21 @@ extension Call {
 
   func open(_ slot: Int, _ source: Program.Source, isScroll: Bool?) throws(SQLError) {
     let all = try statements(source)
-    guard all.count == 1, var statement = all.first, case .select(let query) = statement.tree else {
-      throw SQLError(SQLState(rawValue: "42P11"), "a cursor needs one SELECT")
+    let refusal = SQLError(SQLState(rawValue: "42P11"), "a cursor needs one SELECT")
+    guard all.count == 1, var statement = all.first else { throw refusal }
+    func name() throws(SQLError) -> String {
+      if variables[slot].isNull {
+        try assign(Value("<unnamed portal \(ask(.cursorNumber).count)>"), to: .init(slot))
+      }
+      return try cursorName(slot)
     }
-    if variables[slot].isNull {
-      try assign(Value("<unnamed portal \(ask(.cursorNumber).count)>"), to: .init(slot))
+    switch statement.tree {
+    case .select(let query):
+      statement.tree = .cursor(.declare(.init(name: try name(), query: query, isScroll: isScroll)))
+    case .execute(let prepared, let arguments):
+      statement.tree = .cursor(.open(name: try name(), statement: prepared, arguments: arguments, isScroll: isScroll))
+    default: throw refusal
     }
-    statement.tree = .cursor(.declare(.init(name: try cursorName(slot), query: query, isScroll: isScroll)))
     try ask(.run(statement))
   }
 

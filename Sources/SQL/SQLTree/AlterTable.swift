@@ -57,6 +57,7 @@ package enum AlterTableAction: Sendable, Hashable {
 package struct AlterObjectStatement: Sendable, Hashable {
   package enum Kind: String, Sendable, Hashable {
     case table, index, sequence, view, schema, database
+    case materializedView = "materialized view"
   }
   package enum Change: Sendable, Hashable {
     case name(String)

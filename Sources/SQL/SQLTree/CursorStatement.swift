@@ -1,6 +1,8 @@
 /// A statement about a cursor of SQL.
 package enum CursorStatement: Sendable, Hashable {
   case declare(Declaration)
+  /// PL/pgSQL's `OPEN name FOR EXECUTE 'EXECUTE statement (arguments)'`.
+  case open(name: String, statement: String, arguments: [Expression], isScroll: Bool?)
   /// FETCH, or MOVE, which returns no rows.
   case fetch(name: String, Direction, isMove: Bool)
   /// nil: all.

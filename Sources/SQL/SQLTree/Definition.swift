@@ -47,9 +47,11 @@ package struct ColumnDeclaration: Sendable, Hashable {
 package struct ConstraintDeclaration: Sendable, Hashable {
   package enum Kind: Sendable, Hashable {
     case null, notNull
+    /// NOT NULL as a constraint of the table.
+    case notNullColumn(String)
     case defaultValue(Expression)
     case identity(isAlways: Bool, options: [DefinitionOption])
-    /// `GENERATED ALWAYS AS (expression) STORED`.
+    /// `GENERATED ALWAYS AS (expression)`.
     case generated(Expression)
     /// The columns are empty if it belongs to a column.
     case primaryKey([String])
@@ -67,6 +69,8 @@ package struct ConstraintDeclaration: Sendable, Hashable {
   package var isNotValid = false
   /// NO INHERIT, of a check.
   package var isNoInherit = false
+  /// Of a generated column that is not declared STORED.
+  package var isVirtual = false
   /// USING INDEX, of a key, which names no columns then.
   package var indexName: String?
   /// DEFERRABLE of a primary key or unique constraint; foreign keys have their own.

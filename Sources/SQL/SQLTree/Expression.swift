@@ -119,6 +119,8 @@ package struct FunctionCall: Sendable, Hashable {
   package var isWithinGroup = false
   package var filter: Expression?
   package var over: WindowDefinition?
+  /// Set for the syntax of SQL/JSON.
+  package var json: JSONClauses?
   package var location: SourceLocation
   package init(name: QualifiedName, arguments: [Expression], location: SourceLocation = -1) {
     self.name = name

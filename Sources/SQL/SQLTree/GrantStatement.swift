@@ -29,6 +29,8 @@ package struct GrantStatement: Sendable, Hashable {
   package var grantees: [String]
   /// WITH GRANT OPTION or GRANT OPTION FOR; for roles, the admin option.
   package var hasOption: Bool
+  /// WITH INHERIT TRUE or FALSE, of a membership.
+  package var inherits: Bool?
   /// REVOKE also takes what the grantees have passed on.
   package var isCascade = false
 

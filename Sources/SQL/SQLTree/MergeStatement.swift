@@ -7,13 +7,16 @@ package struct MergeStatement: Sendable, Hashable {
     case nothing
   }
 
+  /// MATCHED, NOT MATCHED [BY TARGET], NOT MATCHED BY SOURCE.
+  package enum Match: Sendable { case both, sourceOnly, targetOnly }
+
   package struct Clause: Sendable, Hashable {
-    package var isMatched: Bool
+    package var match: Match
     package var condition: Expression?
     package var action: Action
 
-    package init(isMatched: Bool, condition: Expression?, action: Action) {
-      (self.isMatched, self.condition, self.action) = (isMatched, condition, action)
+    package init(match: Match, condition: Expression?, action: Action) {
+      (self.match, self.condition, self.action) = (match, condition, action)
     }
   }
 
@@ -23,6 +26,8 @@ package struct MergeStatement: Sendable, Hashable {
   package var source: FromItem
   package var condition: Expression
   package var clauses: [Clause] = []
+  package var returning: [SelectTarget] = []
+  package var rowAliases = RowAliases()
 
   package init(table: RelationName, source: FromItem, condition: Expression) {
     (self.table, self.source, self.condition) = (table, source, condition)

@@ -123,12 +123,20 @@ package struct InsertStatement: Sendable, Hashable {
   /// CREATE TABLE AS: the table has got its types from the source.
   package var fillsNewTable = false
   package var returning: [SelectTarget] = []
+  package var rowAliases = RowAliases()
   package init(table: RelationName, alias: String? = nil, columns: [AssignmentTarget] = [], source: Source) {
     self.table = table
     self.alias = alias
     self.columns = columns
     self.source = source
   }
+}
+
+/// RETURNING WITH (OLD AS old, NEW AS new).
+package struct RowAliases: Sendable, Hashable {
+  package var old: String?
+  package var new: String?
+  package init() {}
 }
 
 /// An assigned column and its location; with `indirection` only a part of it is assigned.
@@ -179,6 +187,7 @@ package struct UpdateStatement: Sendable, Hashable {
   package var mysql: MySQLModification?
   package var condition: Expression?
   package var returning: [SelectTarget] = []
+  package var rowAliases = RowAliases()
   package init(table: RelationName, alias: String? = nil, assignments: [Assignment]) {
     self.table = table
     self.alias = alias
@@ -194,6 +203,7 @@ package struct DeleteStatement: Sendable, Hashable {
   package var mysql: MySQLModification?
   package var condition: Expression?
   package var returning: [SelectTarget] = []
+  package var rowAliases = RowAliases()
   package init(table: RelationName, alias: String? = nil) {
     self.table = table
     self.alias = alias

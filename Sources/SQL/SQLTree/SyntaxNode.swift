@@ -81,6 +81,7 @@ package enum SyntaxNode {
     case .merge(let merge):
       return [.from(merge.source), .expression(merge.condition)]
         + merge.clauses.flatMap { Self.nodes([$0.condition]) + Self.nodes($0.action.operands) }
+        + nodes(nil, merge.returning, nil)
     default: return []
     }
   }

@@ -2,6 +2,7 @@
 package enum TypeStatement: Sendable, Hashable {
   case createEnum(RelationName, labels: [String])
   case createComposite(RelationName, [ColumnDeclaration])
+  case createRange(RelationName, subtype: TypeName)
   /// The declaration has the base type and the constraints.
   case createDomain(RelationName, ColumnDeclaration)
   /// ADD VALUE label BEFORE or AFTER neighbour; nil: at the end.
@@ -34,7 +35,7 @@ package enum TypeStatement: Sendable, Hashable {
     switch self {
     case .createEnum(let name, _), .createComposite(let name, _), .createDomain(let name, _),
       .addLabel(let name, _, _, _, _), .renameLabel(let name, _, _), .alterDomain(let name, _), .alter(let name, _, _),
-      .alterAttributes(let name, _):
+      .alterAttributes(let name, _), .createRange(let name, _):
       name
     }
   }
@@ -42,7 +43,7 @@ package enum TypeStatement: Sendable, Hashable {
   /// The command's name, which is also its tag.
   package var commandName: String {
     switch self {
-    case .createEnum, .createComposite: "CREATE TYPE"
+    case .createEnum, .createComposite, .createRange: "CREATE TYPE"
     case .createDomain: "CREATE DOMAIN"
     case .alterDomain, .alter(_, isDomain: true, _): "ALTER DOMAIN"
     case .addLabel, .renameLabel, .alter, .alterAttributes: "ALTER TYPE"

@@ -33,7 +33,7 @@ package enum PostgresFunctions {
 
   private static let ofRareTypes = [
     CryptoFunctions.all, VectorFunctions.all, BitFunctions.all, MoneyFunctions.all, LabelPathFunctions.all,
-    MultirangeFunctions.all, SizeFunctions.all,
+    MultirangeFunctions.all, SizeFunctions.all, SQLJSONFunctions.all, UUIDFunctions.all, NewerFunctions.all,
   ].flatMap(\.self)
 
   package static let scalars: [ScalarFunction] =

@@ -21,8 +21,6 @@ package final class SessionContext {
   package var backendProcessID: Int32 = 0
   /// The number of the current transaction, for `txid_current()`.
   package var transactionID: Int64 = 0
-  /// The result of `version()`.
-  package var version = "PostgreSQL 15.0 (Kunlog)"
   /// The session's other settings, for `current_setting`, by lower-case name.
   package var settings: [ExactText: String] = [:]
   /// The defaults of the settings that `settings` has only if they are set.

@@ -8,7 +8,8 @@ import SQLTypes
 package final class UnrepeatableCalls {
   private static let functions: Set = [
     "nextval", "setval", "random", "rand", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4",
-    "gen_random_bytes", "gen_salt",
+    "gen_random_bytes", "gen_salt", "uuid_generate_v1", "uuid_generate_v1mc", "uuidv4", "uuidv7", "random_normal",
+    "array_sample", "array_shuffle",
   ]
   /// For MySQL's functions with effects, see `ScanCondition`.
   private static let mysqlFunctions: Set = ["rand", "uuid", "sysdate", "random_bytes"]

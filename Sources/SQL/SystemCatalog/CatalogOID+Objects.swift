@@ -28,6 +28,14 @@ extension CatalogOID {
     return (oid - 0x8000_0000) >> 8 < checkedTables ? ((oid - 0x8000_0000) >> 8, Int(oid & 0xff)) : nil
   }
 
+  /// That of a NOT NULL constraint, from the low bits of its table's oid and from the column's number.
+  static func notNull(_ table: ObjectID, _ attribute: Int) -> UInt32 {
+    firstNotNull + (table.rawValue % notNullTables) << 11 + UInt32(attribute & 0x7ff)
+  }
+
+  static let firstNotNull: UInt32 = 0x6000_0000
+  static let notNullTables: UInt32 = 0x4_0000
+
   /// A default's oid, from its table and column.
   static func columnDefault(_ table: TableDefinition, _ column: Int) -> UInt32 {
     0xc000_0000 + (table.id.rawValue & 0x1f_ffff) << 9 + UInt32(column & 0x1ff)

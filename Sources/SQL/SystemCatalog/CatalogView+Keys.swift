@@ -63,7 +63,7 @@ extension CatalogView {
   /// nil unless it is a schema of users. MySQL's catalog compares names without their case.
   private func relations(inSchema name: String) -> [ObjectID]? {
     let wanted = name.lowercased()
-    guard image.schemaNames[name] != nil, !SystemRelations.relations.contains(where: { $0.schema == wanted }) else {
+    guard image.schemaNames[name] != nil, !session.systemRelations.all.contains(where: { $0.schema == wanted }) else {
       return nil
     }
     let schemas = Set(image.schemas.values.filter { $0.name.lowercased() == wanted }.map(\.id))
@@ -74,7 +74,7 @@ extension CatalogView {
     names.schemas.flatMap { schema in
       [
         image.relationNames[RelationKey(schemaID: schema.id, name: name)],
-        SystemRelations.relation(schema: schema.name, name: name).map { ObjectID(rawValue: $0.oid) },
+        session.systemRelations.relation(schema: schema.name, name: name).map { ObjectID(rawValue: $0.oid) },
       ].compactMap { $0 }
     }
   }

@@ -29,7 +29,11 @@ extension CatalogView {
     let wanted = indexes.map { (name: columns[$0].name, neutralValue: isStandard ? .null : columns[$0].neutralValue) }
     let rows = memo?.rows[relation.oid] ?? producer(isStandard ? limited : self)
     memo?.rows[relation.oid] = rows
-    assert(Set(rows.flatMap(\.names)).isSubset(of: columns.map(\.name)), "unknown column in \(relation.name)")
+    assert(
+      Set(rows.flatMap(\.names)).isSubset(
+        of: PostgreSQLVersion.allCases.flatMap { SystemRelations.of($0).relation(oid: relation.oid)?.columns ?? [] }
+          .map(\.name)),
+      "unknown column in \(relation.name)")
     return rows.map { row in wanted.map { row[$0.name] ?? $0.neutralValue } }
   }
 
@@ -116,6 +120,7 @@ extension CatalogView {
       "pg_shdepend": { CatalogGrants($0).dependenciesOnRoles() },
       "pg_stat_database_conflicts": { PostgresCatalog($0).databaseConflicts() },
       "pg_stat_archiver": zeroCounters, "pg_stat_bgwriter": zeroCounters, "pg_stat_recovery_prefetch": zeroCounters,
+      "pg_stat_checkpointer": zeroCounters,
       "pg_tables": { PostgresCatalog($0).tablesView() },
       "pg_views": { PostgresCatalog($0).viewsView() },
       "pg_matviews": { PostgresCatalog($0).materializedViewsView() },

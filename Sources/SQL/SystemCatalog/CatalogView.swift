@@ -5,6 +5,7 @@ import SQLTypes
 /// The objects of an image that the system catalog lists for a session, ordered by oid.
 package struct CatalogView: Sendable {
   let names: SessionNames
+  let version: PostgreSQLVersion
   /// Parses the definitions of views, checks and defaults, which are kept as text.
   let parse: any StoredSQLParser
   /// The relations to list; nil: all.
@@ -22,7 +23,7 @@ package struct CatalogView: Sendable {
   private var wholeImage: Image?
   package init(image: Image, session: SessionInfo, parse: any StoredSQLParser) {
     names = SessionNames(image: image, session: session)
-    self.parse = parse
+    (self.parse, version) = (parse, session.version)
   }
 
   package var image: Image { names.image }
@@ -64,8 +65,9 @@ package struct CatalogView: Sendable {
 
   /// The relations of the system.
   var systemRelations: [VirtualRelation] {
-    guard let only else { return SystemRelations.listed }
-    return only.sorted().compactMap { SystemRelations.relation(oid: $0.rawValue) }.filter(SystemRelations.isListed)
+    let relations = session.systemRelations
+    guard let only else { return relations.listed }
+    return only.sorted().compactMap { relations.relation(oid: $0.rawValue) }.filter(SystemRelations.isListed)
   }
 
   /// The ids to list, in order. They are sorted rather than the definitions, of which there may be very many.

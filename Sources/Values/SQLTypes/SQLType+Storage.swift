@@ -111,7 +111,7 @@ extension SQLType {
       return true
     // Arrays of the types with a form of their own.
     case 651, 775, 1040, 1041, 3735, 3770, 3905, 3907, 3909, 3911, 3913, 3927: return true
-    case 143, 791, 1010, 1017, 6150...6157, 9951, 14006: return true
+    case 143, 791, 1010, 1017, 6150...6157, 9951, 14006, 14014: return true
     case SQLType.xml.oid: return true
     case SQLType.bpcharArray.oid: return modifier >= 0
     default: return oid >= SQLType.firstUserOID || definition != nil || holdsNames

@@ -190,11 +190,12 @@ extension SQLType {
   /// The type `hstore`, as `citext`.
   package static let hstore = SQLType(oid: 14003)
   /// Whether the type, or that of its elements, is known only after CREATE EXTENSION.
-  package var isOfExtension: Bool { (14001...14012).contains(oid) }
+  package var isOfExtension: Bool { (14001...14014).contains(oid) }
   /// The extension that makes it known.
   package var extensionName: String? {
     guard isOfExtension else { return nil }
-    return (elementType ?? self) == .lquery ? "ltree" : (elementType ?? self).entry?.name
+    let name = (elementType ?? self).entry?.name
+    return name == "lquery" ? "ltree" : name == "halfvec" ? "vector" : name
   }
   /// Whether the type, or that of its elements, needs feature level 17.
   package var isOfLevel17: Bool {
@@ -203,6 +204,7 @@ extension SQLType {
       || [.tsvector, .tsquery, .regconfig, .regdictionary, .bit, .varbit, .money, .point, .xml].contains(own)
   }
   package static let vector = SQLType(oid: 14005)
+  package static let halfvec = SQLType(oid: 14013)
   package static let ltree = SQLType(oid: 14007)
   package static let lquery = SQLType(oid: 14009)
   package static let bit = SQLType(oid: 1560)

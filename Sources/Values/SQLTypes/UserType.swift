@@ -9,6 +9,8 @@ package final class UserType: Sendable {
   package var domain: DomainForm? { element.form as? DomainForm }
   /// The composite type; nil for another kind of type.
   package var composite: CompositeForm? { element.form as? CompositeForm }
+  /// The range type; nil for another kind of type.
+  package var range: RangeForm? { element.form as? RangeForm }
 
   /// The types that it is made of.
   package var parts: [SQLType] { domain.map { [$0.base] } ?? composite?.attributes.map(\.type) ?? [] }
@@ -47,6 +49,7 @@ package final class UserType: Sendable {
       String(element.category.rawValue),
     ]
     if let enumeration { parts += enumeration.labels.flatMap { [$0.name, String($0.position)] } }
+    if let range { parts += ["subtype", String(range.subtype.oid)] }
     if let composite {
       parts += composite.attributes.flatMap { [$0.name, $0.type.argument + "/" + String($0.type.modifier)] }
       // One more part after the pairs. Other records go without it, so that their SQL still matches older indexes.
@@ -64,12 +67,15 @@ package final class UserType: Sendable {
     else { return nil }
     let pairs = stride(from: 6, to: parts.count - 1, by: 2).map { (name: parts[$0], value: parts[$0 + 1]) }
     let form: any TypeForm =
-      category == .enumeration
-      ? EnumForm(
-        name: parts[4], labels: pairs.map { EnumForm.Label(name: $0.name, position: Int64($0.value) ?? 0) })
-      : CompositeForm(
-        attributes: pairs.map { CompositeForm.Attribute(name: $0.name, type: attribute($0.value)) },
-        comparesByValue: !parts.count.isMultiple(of: 2))
+      switch category {
+      case .enumeration:
+        EnumForm(name: parts[4], labels: pairs.map { EnumForm.Label(name: $0.name, position: Int64($0.value) ?? 0) })
+      case .range: RangeForm(ofUser: parts[3], subtype: SQLType(oid: pairs.first.flatMap { UInt32($0.value) } ?? 0))
+      default:
+        CompositeForm(
+          attributes: pairs.map { CompositeForm.Attribute(name: $0.name, type: attribute($0.value)) },
+          comparesByValue: !parts.count.isMultiple(of: 2))
+      }
     let definition = UserType(
       oid: element, arrayOID: array, name: parts[3], displayName: parts[4], category: category, form: form)
     return SQLType(oid: oid, definition: definition)

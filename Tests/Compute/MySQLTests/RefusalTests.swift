@@ -16,6 +16,8 @@ private let statements = """
   documentPath | SELECT * FROM JSON_TABLE('1', 'a' COLUMNS (n FOR ORDINALITY)) j | Syntax error in JSON path 'a'
   call | SELECT _f(1) | function _f does not exist
   element | CREATE TABLE t (a int, SPATIAL KEY (a)) | a spatial index
+  index | CREATE TABLE t (a int, UNIQUE KEY ((a + 1))) | a unique or full-text key with an expression
+  skipParentheses | CREATE TABLE t (a int, KEY ((a + 1 | near ''
   column | CREATE TABLE t (a int ON UPDATE 1) | Invalid ON UPDATE clause for 'a' column
   type | CREATE TABLE t (a colour) | Unknown data type: 'colour'
   checked | CREATE TABLE t (a char(300)) | The length or precision 300 is too big for char; the maximum is 255

@@ -55,7 +55,7 @@ import Testing
     #expect(fixture.image.privileges(of: b, on: table) == [.select, .insert, .update])
     try fixture.append(.privilege(.revokeRoles([a], from: [b], adminOptionOnly: false)))
     #expect(fixture.image.privileges(of: b, on: table) == .update)
-    #expect(fixture.image.privileges(of: WellKnown.firstRole, on: table) == PrivilegeTarget.table.all)
+    #expect(fixture.image.privileges(of: WellKnown.firstRole, on: table) == PrivilegeTarget.table.all.union(.maintain))
   }
 
   @Test func aGrantAndItsOptionAreTakenBackOneByOne() throws {
@@ -78,7 +78,7 @@ import Testing
     let rejection = fixture.rejection(.privilege(.grant(.execute, on: [table], to: [a], withGrantOption: false)))
     #expect(rejection?.sqlState.rawValue == "0LP01")
     #expect(rejection?.message == "invalid privilege type EXECUTE for table")
-    #expect(rejection?.hint == "A table knows SELECT, INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER.")
+    #expect(rejection?.hint == "A table knows SELECT, INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER, MAINTAIN.")
     #expect(
       fixture.rejection(.privilege(.grant(nil, on: [table], to: [nil], withGrantOption: true)))?.message
         == "grant options can only be granted to roles")

@@ -8,12 +8,13 @@ private let statements = """
   parse | SELECT FROM FROM | syntax error at or near "FROM"
   checkSize | SELECT '\(String(repeating: "x", count: SQLParser.maximumTextBytes))' | statement is longer than
   checkSize | SELECT '\0' | invalid byte sequence for encoding "UTF8": 0x00
-  checkSize | SELECT 1\(String(repeating: "+1", count: 100_000)) | stack depth limit exceeded
+  checkSize | SELECT 1\(String(repeating: ",1", count: 2_100_000)) | stack depth limit exceeded
+  parse | SELECT 1\(String(repeating: "+1", count: 100_000)) | stack depth limit exceeded
   build | SELECT 1\(String(repeating: "+1", count: 3000)) | stack depth limit exceeded
   nested | SELECT 1\(String(repeating: "+1", count: 510)) | stack depth limit exceeded
   applyDumpComment | CREATE TABLE t (b int, c int /* mysql_table {"","{a,b}"} */) | the columns do not match those of the mysql_table comment
   statisticsDefinition | CREATE STATISTICS s ON a, b FROM t, u | CREATE STATISTICS on anything but a single table
-  partitionClause | CREATE TABLE t (a int) PARTITION BY chance (a) | unrecognized partitioning strategy "chance"
+  parse | CREATE TABLE t (a int) PARTITION BY chance (a) | unrecognized partitioning strategy "chance"
   partitionClause | CREATE TABLE t (a int) PARTITION BY RANGE (a int4_ops) | an operator class
   partitionClause | CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE "C") | COLLATE of a partition key
   aggregate | CREATE AGGREGATE a (int ORDER BY int) (sfunc = f, stype = int) | an ordered-set aggregate of users
@@ -37,6 +38,15 @@ private let statements = """
   set | SET LOCAL TRANSACTION SNAPSHOT 'x' | SET LOCAL TRANSACTION SNAPSHOT
   checkTablespace | CREATE TABLE t (a int) TABLESPACE far | tablespace "far" does not exist
   createTableAs | CREATE TABLE t USING heap AS SELECT 1 | USING in CREATE TABLE
+  arrayOfQuery | SELECT JSON_ARRAY(SELECT 1, 2) | subquery must return only one column
+  returning | DELETE FROM t RETURNING WITH (OLD AS a, OLD AS b) * | OLD cannot be specified multiple times
+  isFormatted | SELECT JSON_ARRAY(b FORMAT JSON ENCODING UTF16) | a JSON encoding other than UTF8
+  rareAction | ALTER TABLE t ALTER CONSTRAINT c NOT ENFORCED | ALTER CONSTRAINT … ENFORCED
+  grant | GRANT a TO b WITH SET FALSE | this use of a membership's SET option
+  createRange | CREATE TYPE r AS RANGE (subtype = int, canonical = f) | a range type with CANONICAL
+  createRange | CREATE TYPE r AS RANGE (subtype_diff = f) | type attribute "subtype" is required
+  constraintKind | CREATE TABLE t (a int, CHECK (a > 0) NOT ENFORCED) | NOT ENFORCED
+  columnConstraints | CREATE TABLE t (a int CHECK (a > 0) NOT ENFORCED) | NOT ENFORCED
   """
 
 private let programs = """
@@ -88,13 +98,8 @@ func refusedStatements() {
   }
 }
 
-@Test("Normalizing and fingerprinting refuse what the grammar refuses")
-func refusedNormalizations() {
-  expectRefusals(
-    """
-    normalize | SELECT FROM FROM | syntax error
-    """
-  ) { _ = try SQLParser.normalize($0) }
+@Test("Fingerprinting refuses what the grammar refuses")
+func refusedFingerprints() {
   expectRefusals(
     """
     fingerprint | SELECT FROM FROM | syntax error

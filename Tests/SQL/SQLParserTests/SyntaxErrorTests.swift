@@ -1,4 +1,5 @@
 import SQLParser
+import SQLTree
 import SQLTypes
 import Testing
 
@@ -70,8 +71,25 @@ import Testing
     #expect(try SQLParser.parse("select 1 from t where \(conditions)").count == 1)
   }
 
-  @Test func `Normalized text and fingerprint are equal for statements that differ in literals`() throws {
-    #expect(try SQLParser.normalize("select * from t where a = 5") == "select * from t where a = $1")
+  @Test func `The library is the one that the parser was made for`() {
+    #expect(SQLParser.mismatch() == nil)
+    #expect(SQLParser.mismatch(expecting: 150_001)?.contains("grammar of PostgreSQL 150001") == true)
+  }
+
+  @Test(arguments: [
+    "select system_user from t", "create table t (System_User int, json_value text)", "select json_exists(a) from t",
+    "create function merge_action(a int) returns int return a", "select json_table(1, 2)",
+  ])
+  func `Words that became keywords after version 15 are still names`(text: String) throws {
+    #expect(try SQLParser.parse(text).count == 1)
+  }
+
+  @Test func `A clause that nobody reads makes its statement unsupported`() throws {
+    let text = "create table t (a int, b daterange, primary key (a, b without overlaps))"
+    #expect(try SQLParser.parse(text).map(\.statement) == [.unsupported("WITHOUT OVERLAPS", location: 0)])
+  }
+
+  @Test func `The fingerprint is equal for statements that differ in literals`() throws {
     #expect(
       try SQLParser.fingerprint("select * from t where a = 5") == SQLParser.fingerprint("SELECT *  from t where a=6"))
     #expect(try SQLParser.fingerprint("select 1 from t") != SQLParser.fingerprint("select 1 from u"))

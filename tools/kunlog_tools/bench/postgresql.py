@@ -39,8 +39,8 @@ class Database:
 
 
 def newest_postgresql(given):
-    """The directory with initdb and postgres."""
-    if given:
+    """The directory with initdb and postgres. The variable POSTGRESQL names another one than Debian's."""
+    if given := given or os.environ.get("POSTGRESQL"):
         candidates = [given]
     else:
         def version(path):

@@ -69,6 +69,7 @@ def paragraph(title: str, labels: list[str]) -> str:
 
 def page(results: Results) -> str:
     parts = [HEAD.rstrip(), shares(results), "A name that ends in `_*` or `.*` stands for all names with that beginning."]
+    parts.append("The gaps in what PostgreSQL 16 to 18 added are [listed by hand](versions.md#what-is-missing).")
     for (server, name), entries in results.items():
         titles = sorted({heading(entry) for entry in entries if entry.verdict is not Verdict.WORKS})
         if titles:

@@ -10,6 +10,7 @@ Tests/SQLTests/README.md describes the files.
 
 import argparse
 import contextlib
+import os
 import subprocess
 import sys
 import time
@@ -42,9 +43,12 @@ def label(path: Path) -> str:
 
 
 @contextlib.contextmanager
-def peer(folder: str) -> Iterator[int]:
-    """The port of an empty server that gives the folder's answers."""
+def peer(path: Path) -> Iterator[int]:
+    """The port of an empty server that gives the file's answers."""
+    folder = path.parent.name
     if folder == "postgresql":
+        if path.stem.startswith("pg18-") != ("POSTGRESQL" in os.environ):
+            sys.exit("tools/test-sql: for the files pg18-*, and only for these, set POSTGRESQL to the folder with 18's initdb")
         with scratch_postgresql(newest_postgresql(None), "/var/tmp", ["-c", "fsync=off"]) as server:
             yield server.port
     elif folder == "mysql":
@@ -56,7 +60,7 @@ def peer(folder: str) -> Iterator[int]:
 
 def record(program: Path, path: Path) -> None:
     print(f"recording {label(path)}", flush=True)
-    with peer(path.parent.name) as port:
+    with peer(path) as port:
         environment = {"KUNLOG_SQL_FILES": label(path), "KUNLOG_SQL_PEER_PORT": str(port)}
         outcome = run(swift_tests(program, r"^SQLTests\.Recording"), environment)
     if outcome.failed:

@@ -34,6 +34,20 @@ extension PostgresDatabase {
     return tables.filter { $0.isNamed(by: plan.tables) }
   }
 
+  /// Once such a table is published, the source refuses its updates: a virtual column cannot be part of a replica identity.
+  private func virtualColumnFindings(_ tables: [ImportedTable]) throws -> [ImportFinding] {
+    let rows = try texts(
+      """
+      SELECT n.nspname, c.relname, c.relreplident IN ('f', 'n') FROM \(Self.relations)
+      WHERE c.oid IN (SELECT attrelid FROM pg_attribute WHERE attgenerated = 'v' AND NOT attisdropped)
+      """)
+    return tables.flatMap(\.leaves).filter { table in
+      rows.contains { $0[0] == table.schema && $0[1] == table.name && ($0[2] == "t" || table.key.isEmpty) }
+    }.map {
+      .obstacle("The \($0.text) has a virtual generated column. Give it a primary key, and REPLICA IDENTITY DEFAULT.")
+    }
+  }
+
   func findings(_ plan: ImportPlan) throws -> [ImportFinding] {
     var findings: [ImportFinding] = []
     let state = try texts(
@@ -66,7 +80,7 @@ extension PostgresDatabase {
     {
       findings.append(.obstacle("The table \(row[0]).\(row[1]) \(row[2])."))
     }
-    findings += try HashPartitions(of: self).findings(plan, tables)
+    findings += try HashPartitions(of: self).findings(plan, tables) + virtualColumnFindings(tables)
     for table in tables.flatMap(\.leaves) where table.key.isEmpty {
       findings.append(.note("The \(table.text) gets REPLICA IDENTITY FULL at the source."))
     }

@@ -169,7 +169,11 @@ final class PostgresDatabase: Database {
     let tables = tables.flatMap(\.leaves)
     try identifyRows(of: tables)
     // MySQL's partitions are no tables of their own.
-    let options = address.isSource ? "" : " WITH (publish_via_partition_root)"
+    var options = address.isSource ? "" : " WITH (publish_via_partition_root)"
+    // Version 18 refuses to update a table whose replica identity has a generated column that is not published.
+    if address.isSource, try texts("SELECT current_setting('server_version_num')::int >= 180000")[0][0] == "t" {
+      options = " WITH (publish_generated_columns = stored)"
+    }
     try run(
       "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map(ownRows).joined(separator: ", ") + options,
       locking: tables.map(name), beside: Self.readLocks + ["RowExclusiveLock"], to: "create a publication")

@@ -140,11 +140,14 @@ final class PostgresFeed: ChangeFeed {
       return layout.map { .redefine($0.place, $0.table) }
     }
     guard let place = tables.firstIndex(where: { $0.includes(relation.schema, relation.name) }),
-      tables[place].stored.map(\.name) == relation.columns.map(\.name)
+      case let generated = tables[place].columns.filter(\.isGenerated).map(\.name),
+      tables[place].stored.map(\.name) == relation.columns.map(\.name).filter({ !generated.contains($0) })
     else {
       throw ImportFailure("the name or the columns of \(relation.text) have changed at \(address.text)", .copyAgain)
     }
-    layouts[id] = Layout(place, tables[place])
+    var layout = Layout(place, tables[place])
+    layout.columns = relation.columns.map { sent in layout.columns.first { $0?.name == sent.name } ?? nil }
+    layouts[id] = layout
     return nil
   }
 
@@ -165,7 +168,8 @@ final class PostgresFeed: ChangeFeed {
       }
       return row
     }
-    let unchanged = new.map { values in values.indices.filter { values[$0] == .unchanged } } ?? []
+    let kept = zip(new ?? [], columns).filter { $1 != nil }.map(\.0)
+    let unchanged = kept.indices.filter { kept[$0] == .unchanged }
     return .change(place, SourceChange(old: old.map(fields), new: new.map(fields), unchanged: unchanged))
   }
 }

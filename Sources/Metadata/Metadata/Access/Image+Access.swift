@@ -93,7 +93,7 @@ extension Image {
     of role: ObjectID, on object: ObjectID, scope: PrivilegeScope = .object, toGrant: Bool = false
   ) -> Privileges {
     guard let target = privilegeTarget(object) else { return [] }
-    let all = scope.all(on: target)
+    let all = scope.all(on: target, withMaintain: featureLevel >= FeatureLevel.postgreSQL18)
     // The owner of a schema has no say over the tables of others in it.
     if scope == .contents ? roles[role]?.isSuperuser == true : owner(of: object).map({ acts(role, as: $0) }) == true {
       return all

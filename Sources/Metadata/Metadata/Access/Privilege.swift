@@ -15,11 +15,13 @@ package struct Privileges: OptionSet, Sendable, Hashable {
   package static let connect = Privileges(rawValue: 512)
   package static let temporary = Privileges(rawValue: 1_024)
   package static let execute = Privileges(rawValue: 2_048)
+  /// Since `FeatureLevel.postgreSQL18`.
+  package static let maintain = Privileges(rawValue: 4_096)
 
   private static let names: [(Privileges, String)] = [
     (.select, "SELECT"), (.insert, "INSERT"), (.update, "UPDATE"), (.delete, "DELETE"), (.truncate, "TRUNCATE"),
     (.references, "REFERENCES"), (.trigger, "TRIGGER"), (.usage, "USAGE"), (.create, "CREATE"),
-    (.connect, "CONNECT"), (.temporary, "TEMPORARY"), (.execute, "EXECUTE"),
+    (.connect, "CONNECT"), (.temporary, "TEMPORARY"), (.execute, "EXECUTE"), (.maintain, "MAINTAIN"),
   ]
 
   /// One of them by its name in any letter case.
@@ -87,6 +89,12 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
     case .new(let kind, _): kind == .database || kind == target ? [] : kind.all
     case .withheld(let kind, _): kind.isPublicByDefault && target == .database ? kind.all : []
     }
+  }
+
+  /// The same with MAINTAIN, which ALL includes only since PostgreSQL 17.
+  package func all(on target: PrivilegeTarget, withMaintain: Bool) -> Privileges {
+    let all = all(on: target)
+    return withMaintain && all == PrivilegeTarget.table.all ? all.union(.maintain) : all
   }
 
   /// The feature level from which it may be in the log.

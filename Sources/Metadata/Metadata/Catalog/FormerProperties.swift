@@ -45,7 +45,7 @@ extension Property {
   package var optionText: String {
     switch self {
     case .role(.validUntil(let time)): "\(time)"
-    case .rowSecurity, .role, .uncheckedReferences, .unlogged: "on"
+    case .rowSecurity, .role, .uncheckedReferences, .unlogged, .virtualColumn: "on"
     case .unvalidatedCheck, .inheritance(.ownCheck): "true"
     case .inheritance(.parent(_, let position)), .inheritance(.child(_, let position)): "\(position)"
     case .inheritance(.inheritedColumns(let numbers)): numbers.map(\.description).joined(separator: " ")
@@ -53,7 +53,7 @@ extension Property {
     case .replicaIdentity(.index(let id)): "\(id)"
     case .replicaIdentity(let identity): identity.letter
     case .viewDefault(_, let text), .triggerFiring(_, let text), .setting(_, let text), .locale(.collate(let text)),
-      .locale(.characterClasses(let text)):
+      .locale(.characterClasses(let text)), .notNullName(_, let text):
       text
     case .locale(.collation(let oid)): "\(oid)"
     case .globalIndex(let state): state.text

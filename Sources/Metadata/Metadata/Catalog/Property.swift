@@ -22,6 +22,10 @@ package enum Property: Sendable, Hashable {
   /// The scheduled times of an event that nodes have claimed, in microseconds.
   case claimedRuns([ClosedRange<Int64>])
   case globalIndex(GlobalIndexState)
+  /// See `Image.notNullName`.
+  case notNullName(attribute: Int, String)
+  /// A generated column that is declared VIRTUAL. Tablets store it all the same.
+  case virtualColumn(attribute: Int)
 
   /// An object has at most one property of each name. Logs store these names, so they never change.
   package var name: String {
@@ -49,6 +53,8 @@ package enum Property: Sendable, Hashable {
     case .locale(.characterClasses): "lc_ctype"
     case .claimedRuns: "claimed run"
     case .globalIndex(let state): "global index \(state.indexID)"
+    case .notNullName(let attribute, _): "not null \(attribute)"
+    case .virtualColumn(let attribute): "virtual \(attribute)"
     }
   }
 

@@ -7,6 +7,8 @@ package struct TypeDefinition: Sendable, Hashable {
     case enumeration([EnumForm.Label])
     case domain(Domain)
     case composite([CompositeForm.Attribute])
+    /// Since feature level 30.
+    case range(subtype: SQLType)
   }
 
   package struct Domain: Sendable, Hashable {
@@ -53,12 +55,16 @@ package struct TypeDefinition: Sendable, Hashable {
   /// The word for it in PostgreSQL's messages.
   package var kindName: String { if case .domain = kind { "domain" } else { "type" } }
 
+  /// The feature level from which nodes can read it.
+  var featureLevel: UInt32 { if case .range = kind { FeatureLevel.postgreSQL18 } else { FeatureLevel.definitions } }
+
   /// The types that its values consist of.
   package var parts: [SQLType] {
     switch kind {
     case .enumeration: []
     case .domain(let domain): [domain.base]
     case .composite(let attributes): attributes.map(\.type)
+    case .range(let subtype): [subtype]
     }
   }
 }

@@ -140,6 +140,8 @@ package enum FeatureLevel {
   package static let changingSnapshots: UInt32 = 30
   /// A request to a shard names only the innermost open savepoint.
   package static let innermostSavepoints: UInt32 = 30
+  /// The SQL and the catalogs of PostgreSQL 16 to 18.
+  package static let postgreSQL18: UInt32 = 30
 }
 
 extension Image {

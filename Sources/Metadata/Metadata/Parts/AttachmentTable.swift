@@ -102,6 +102,7 @@ package enum AttachmentChange: Sendable, Hashable {
     }
     let level =
       switch attachment.content {
+      case .property(.notNullName), .property(.virtualColumn): FeatureLevel.postgreSQL18
       case .property(.globalIndex), .property(.unlogged), .property(.triggerFiring), .statisticsObject:
         FeatureLevel.typedProperties
       case _ where topic != nil: FeatureLevel.typedProperties

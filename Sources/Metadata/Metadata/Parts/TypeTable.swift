@@ -84,6 +84,9 @@ struct TypeTable: ImagePart {
         attributes: attributes.map { CompositeForm.Attribute(name: $0.name, type: described($0.type)) },
         comparesByValue: type.comparesByValue)
       category = .composite
+    case .range(let subtype):
+      form = RangeForm(ofUser: type.name, subtype: subtype)
+      category = .range
     }
     return UserType(
       oid: type.id.rawValue, arrayOID: type.arrayID.rawValue, name: type.name, displayName: name, category: category,
@@ -149,8 +152,8 @@ package enum TypeEvent: Sendable, Hashable {
 
   var header: EventHeader {
     switch self {
-    case .created: EventHeader(.typeCreated, since: FeatureLevel.definitions)
-    case .altered: EventHeader(.typeAltered, since: FeatureLevel.definitions)
+    case .created(let type): EventHeader(.typeCreated, since: type.featureLevel)
+    case .altered(let type): EventHeader(.typeAltered, since: type.featureLevel)
     case .dropped: EventHeader(.typeDropped, since: FeatureLevel.definitions)
     case .extensionCreated: EventHeader(.extensionCreated, since: FeatureLevel.definitions)
     case .extensionDropped: EventHeader(.extensionDropped, since: FeatureLevel.definitions)

@@ -181,6 +181,7 @@ extension Describer {
   private func fields(_ type: TypeDefinition) -> [Field] {
     switch type.kind {
     case .enumeration(let labels): return [Field("labels", labels.map(\.name))]
+    case .range(let subtype): return [Field("range of", text(subtype))]
     case .composite(let attributes):
       return [Field("attributes", attributes.map { "\($0.name) \(text($0.type))" })]
         + Field.flags(["compares by value": type.comparesByValue && attributes.contains { $0.type.hasSpellings }])

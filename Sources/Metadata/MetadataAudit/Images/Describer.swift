@@ -93,6 +93,9 @@ package struct Describer {
     case .inheritance(.inheritedColumns(let attributes)):
       Field(property.name, attributes.map { names.column(attribute: $0, of: id) })
     case .inheritance(.ownCheck(let name)): Field("no inherit of check \(name)", "on")
+    case .notNullName(let number, let name):
+      Field("not null constraint of column \(names.column(attribute: number, of: id))", name)
+    case .virtualColumn(let number): Field("virtual of column \(names.column(attribute: number, of: id))", "on")
     case .unvalidatedCheck(let name): Field("not valid of check \(name)", "on")
     case .statistics(let statistics): Field(property.name, "\(statistics.rowCount) rows")
     case .replicaIdentity(.primaryKey): Field(property.name, "default")

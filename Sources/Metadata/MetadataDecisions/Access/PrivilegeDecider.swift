@@ -142,7 +142,7 @@ struct PrivilegeDecider {
       }
       throw Rejection(.undefinedObject, "object with OID \(id) does not exist")
     }
-    let all = scope.all(on: target)
+    let all = scope.all(on: target, withMaintain: decision.image.featureLevel >= FeatureLevel.postgreSQL18)
     let privileges = privileges ?? all
     let strange = privileges.subtracting(all)
     guard strange.isEmpty, !privileges.isEmpty else {

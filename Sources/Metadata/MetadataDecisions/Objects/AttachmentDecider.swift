@@ -70,7 +70,9 @@ struct AttachmentDecider {
     }
     guard draft.name.isEmpty else { return draft.name }
     let keys = (object.columns + object.expressions.map { _ in "expr" }).joined(separator: "_")
-    return decision.chosenName(decision.image.tables[draft.parentID]?.name ?? "", keys, "stat") { taken.contains($0) }
+    return GeneratedName.firstFree(decision.image.tables[draft.parentID]?.name ?? "", keys, "stat") {
+      taken.contains($0)
+    }
   }
 
   /// It may have been created by the same request.

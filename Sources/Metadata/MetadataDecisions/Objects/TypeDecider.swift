@@ -92,6 +92,12 @@ struct TypeDecider {
             .duplicateColumn, "column \"\(attribute.name)\" specified more than once", subject: attribute.name)
         }
       }
+    case .range(let subtype):
+      guard RangeForm.userSubtypes.contains(subtype) else {
+        throw Rejection(
+          .featureNotSupported, "a range type over \(decision.image.described(subtype).displayName) is not supported",
+          hint: "The subtype can be \(RangeForm.userSubtypes.map(\.displayName).joined(separator: ", ")).")
+      }
     case .domain: break
     }
   }

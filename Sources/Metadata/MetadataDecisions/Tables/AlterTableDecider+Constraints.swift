@@ -10,7 +10,7 @@ extension AlterTableDecider {
     }
     let name =
       draft.name
-      ?? decision.chosenName(table.name, draft.column, "check") { name in constraintExists(name, of: table) }
+      ?? GeneratedName.firstFree(table.name, draft.column, "check") { name in constraintExists(name, of: table) }
     let check = CheckDefinition(
       name: name, expression: draft.expression, storageExpression: draft.storageExpression)
     for member in decision.family(of: table.id) {

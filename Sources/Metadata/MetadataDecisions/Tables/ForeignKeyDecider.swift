@@ -161,7 +161,7 @@ struct ForeignKeyDecider {
         || decision.image.indexes(of: table.id).contains { $0.isConstraint && $0.name == name }
     }
     guard let name = draft.name else {
-      return decision.chosenName(table.name, Decision.nameAddition(draft.columns), "fkey", isTaken: isTaken)
+      return GeneratedName.firstFree(table.name, Decision.nameAddition(draft.columns), "fkey", isTaken: isTaken)
     }
     try decision.checkName(name)
     guard !isTaken(name) else {

@@ -235,7 +235,7 @@ struct TableDecider {
       }
     }
     for check in draft.checks {
-      let name = check.name ?? decision.chosenName(table.name, check.column, "check") { taken.contains($0) }
+      let name = check.name ?? GeneratedName.firstFree(table.name, check.column, "check") { taken.contains($0) }
       taken.insert(name)
       table.checks.append(
         CheckDefinition(name: name, expression: check.expression, storageExpression: check.storageExpression))

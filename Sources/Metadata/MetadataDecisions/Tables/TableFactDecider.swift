@@ -31,6 +31,9 @@ struct TableFactDecider {
         case .unvalidatedCheck(let name), .inheritance(.ownCheck(let name)):
           if table.checks.contains(where: { $0.name == name }) { continue }
           decision.emit(attachment.removal(at: decision.image.featureLevel))
+        case .notNullName(let number, _) where table.definition(ofAttribute: number)?.isNotNull != true,
+          .virtualColumn(let number) where table.definition(ofAttribute: number)?.isGenerated != true:
+          decision.emit(attachment.removal(at: decision.image.featureLevel))
         default: break
         }
       }

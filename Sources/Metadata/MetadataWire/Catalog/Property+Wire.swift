@@ -30,6 +30,8 @@ extension Property {
     case .viewDefault(let column, let expression): .viewDefault(.with { ($0.name, $0.text) = (column, expression) })
     case .setting(let name, let value): .setting(.with { ($0.name, $0.text) = (name, value) })
     case .globalIndex(let state): .globalIndex(state.wire)
+    case .notNullName(let number, let name): .notNullName(.with { ($0.attribute, $0.text) = (Int64(number), name) })
+    case .virtualColumn(let number): .virtualColumn(Int64(number))
     case .claimedRuns(let ranges):
       .claimedRuns(
         .with {
@@ -70,6 +72,8 @@ extension Property {
       case .viewDefault(let given): .viewDefault(column: given.name, expression: given.text)
       case .setting(let given): .setting(name: given.name, value: given.text)
       case .globalIndex(let state): .globalIndex(try GlobalIndexState(wire: state))
+      case .notNullName(let given): .notNullName(attribute: Int(given.attribute), given.text)
+      case .virtualColumn(let number): .virtualColumn(attribute: Int(number))
       case .claimedRuns(let runs):
         .claimedRuns(runs.spans.map { $0.firstMicroseconds...max($0.firstMicroseconds, $0.lastMicroseconds) })
       }

@@ -65,6 +65,7 @@ extension TypeDefinition {
             $0.expression = constraint.expression
           }
         }
+      case .range(let subtype): $0.rangeSubtype = subtype.wire
       case .composite(let attributes):
         $0.composite = .with {
           $0.attributes = attributes.map { attribute in
@@ -92,6 +93,7 @@ extension TypeDefinition {
     case .composite(let composite):
       kind = .composite(
         composite.attributes.map { CompositeForm.Attribute(name: $0.name, type: SQLType(wire: $0.type)) })
+    case .rangeSubtype(let subtype): kind = .range(subtype: SQLType(wire: subtype))
     case nil: throw .malformed("type \(wire.name) of an unknown kind")
     }
     self.init(

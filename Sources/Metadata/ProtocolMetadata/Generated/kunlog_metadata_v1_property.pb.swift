@@ -237,6 +237,24 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     set {value = .triggerFiring(newValue)}
   }
 
+  /// The name of a column's NOT NULL constraint. Since feature level 30.
+  package var notNullName: Kunlog_Metadata_V1_Property.ColumnText {
+    get {
+      if case .notNullName(let v)? = value {return v}
+      return Kunlog_Metadata_V1_Property.ColumnText()
+    }
+    set {value = .notNullName(newValue)}
+  }
+
+  /// The pg_attribute.attnum of a generated column that is declared VIRTUAL. Since feature level 30.
+  package var virtualColumn: Int64 {
+    get {
+      if case .virtualColumn(let v)? = value {return v}
+      return 0
+    }
+    set {value = .virtualColumn(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Value: Equatable, Sendable {
@@ -279,6 +297,10 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     case unlogged(Bool)
     /// Of a partition, for a row trigger of a table above it. Since feature level 29.
     case triggerFiring(Kunlog_Metadata_V1_Property.TriggerFiring)
+    /// The name of a column's NOT NULL constraint. Since feature level 30.
+    case notNullName(Kunlog_Metadata_V1_Property.ColumnText)
+    /// The pg_attribute.attnum of a generated column that is declared VIRTUAL. Since feature level 30.
+    case virtualColumn(Int64)
 
   }
 
@@ -361,6 +383,21 @@ package nonisolated struct Kunlog_Metadata_V1_Property: Sendable {
     package init() {}
   }
 
+  package nonisolated struct ColumnText: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// pg_attribute.attnum.
+    package var attribute: Int64 = 0
+
+    package var text: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package nonisolated struct TriggerFiring: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -411,7 +448,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Property"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0\u{3}global_index\0\u{1}unlogged\0\u{3}trigger_firing\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}row_security\0\u{3}forced_row_security\0\u{3}bypasses_row_security\0\u{3}no_inherit\0\u{1}replicates\0\u{3}valid_until_microseconds\0\u{1}parent\0\u{1}child\0\u{3}inherited_columns\0\u{3}own_check\0\u{1}statistics\0\u{3}replica_identity\0\u{3}replica_identity_index_id\0\u{3}unvalidated_check\0\u{3}unchecked_references\0\u{3}view_default\0\u{1}setting\0\u{3}lc_collate\0\u{3}collation_oid\0\u{3}lc_ctype\0\u{3}claimed_runs\0\u{3}global_index\0\u{1}unlogged\0\u{3}trigger_firing\0\u{3}not_null_name\0\u{3}virtual_column\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -656,6 +693,27 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
           self.value = .triggerFiring(v)
         }
       }()
+      case 25: try {
+        var v: Kunlog_Metadata_V1_Property.ColumnText?
+        var hadOneofValue = false
+        if let current = self.value {
+          hadOneofValue = true
+          if case .notNullName(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.value = .notNullName(v)
+        }
+      }()
+      case 26: try {
+        var v: Int64?
+        try decoder.decodeSingularInt64Field(value: &v)
+        if let v = v {
+          if self.value != nil {try decoder.handleConflictingOneOf()}
+          self.value = .virtualColumn(v)
+        }
+      }()
       default: break
       }
     }
@@ -762,6 +820,14 @@ nonisolated extension Kunlog_Metadata_V1_Property: SwiftProtobuf.Message, SwiftP
     case .triggerFiring?: try {
       guard case .triggerFiring(let v)? = self.value else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 24)
+    }()
+    case .notNullName?: try {
+      guard case .notNullName(let v)? = self.value else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 25)
+    }()
+    case .virtualColumn?: try {
+      guard case .virtualColumn(let v)? = self.value else { preconditionFailure() }
+      try visitor.visitSingularInt64Field(value: v, fieldNumber: 26)
     }()
     case nil: break
     }
@@ -959,6 +1025,41 @@ nonisolated extension Kunlog_Metadata_V1_Property.NamedText: SwiftProtobuf.Messa
 
   package static func ==(lhs: Kunlog_Metadata_V1_Property.NamedText, rhs: Kunlog_Metadata_V1_Property.NamedText) -> Bool {
     if lhs.name != rhs.name {return false}
+    if lhs.text != rhs.text {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Property.ColumnText: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_Property.protoMessageName + ".ColumnText"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}attribute\0\u{1}text\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularInt64Field(value: &self.attribute) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.text) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.attribute != 0 {
+      try visitor.visitSingularInt64Field(value: self.attribute, fieldNumber: 1)
+    }
+    if !self.text.isEmpty {
+      try visitor.visitSingularStringField(value: self.text, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Property.ColumnText, rhs: Kunlog_Metadata_V1_Property.ColumnText) -> Bool {
+    if lhs.attribute != rhs.attribute {return false}
     if lhs.text != rhs.text {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

@@ -67,6 +67,15 @@ package nonisolated struct Kunlog_Metadata_V1_Type: Sendable {
     set {kind = .composite(newValue)}
   }
 
+  /// A range type. Since feature level 30.
+  package var rangeSubtype: Kunlog_Metadata_V1_DataType {
+    get {
+      if case .rangeSubtype(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_DataType()
+    }
+    set {kind = .rangeSubtype(newValue)}
+  }
+
   /// Of a composite type: the scales of numeric ranges in its fields do not matter. Since feature level 29.
   package var comparesByValue: Bool = false
 
@@ -76,6 +85,8 @@ package nonisolated struct Kunlog_Metadata_V1_Type: Sendable {
     case enumeration(Kunlog_Metadata_V1_Type.Enumeration)
     case domain(Kunlog_Metadata_V1_Type.Domain)
     case composite(Kunlog_Metadata_V1_Type.Composite)
+    /// A range type. Since feature level 30.
+    case rangeSubtype(Kunlog_Metadata_V1_DataType)
 
   }
 
@@ -247,7 +258,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Type"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{3}array_id\0\u{1}version\0\u{1}enumeration\0\u{1}domain\0\u{1}composite\0\u{3}compares_by_value\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{3}array_id\0\u{1}version\0\u{1}enumeration\0\u{1}domain\0\u{1}composite\0\u{3}compares_by_value\0\u{3}range_subtype\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -301,6 +312,19 @@ nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProto
         }
       }()
       case 10: try { try decoder.decodeSingularBoolField(value: &self.comparesByValue) }()
+      case 11: try {
+        var v: Kunlog_Metadata_V1_DataType?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .rangeSubtype(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .rangeSubtype(v)
+        }
+      }()
       default: break
       }
     }
@@ -342,11 +366,14 @@ nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProto
       guard case .composite(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
     }()
-    case nil: break
+    default: break
     }
     if self.comparesByValue != false {
       try visitor.visitSingularBoolField(value: self.comparesByValue, fieldNumber: 10)
     }
+    try { if case .rangeSubtype(let v)? = self.kind {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 

@@ -139,8 +139,12 @@ package struct RowwisePlan: Sendable {
     case query(QueryPlan)
   }
 
-  /// What `tableoid` and `ctid` are computed from. Only a table without a primary key has row numbers.
-  package enum HiddenColumn: Sendable { case partition, tablet, rowNumber }
+  package enum HiddenColumn: Sendable {
+    /// What `tableoid` and `ctid` are computed from. Only a table without a primary key has row numbers.
+    case partition, tablet, rowNumber
+    /// For RETURNING: INSERT, UPDATE or DELETE, and the former value of a column.
+    case event, old(Int)
+  }
 
   /// The name under which the queries of checks and RETURNING are given rows: the table's columns, the `hidden` ones, then
   /// the values of other tables.

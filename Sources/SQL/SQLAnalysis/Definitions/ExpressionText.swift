@@ -134,6 +134,7 @@ package enum ExpressionText {
     guard call.over == nil, call.filter == nil, call.orderBy.isEmpty, !call.isDistinct, !call.isStar else {
       throw SQLError(.featureNotSupported, "an aggregate in this place is not supported")
     }
+    if let clauses = call.json { return try text(call, clauses) }
     let name = call.name.map(quoteIdentifier).joined(separator: ".")
     let arguments = try call.arguments.enumerated().map { (place, argument) throws(SQLError) in
       let variadic = call.isVariadic && place == call.arguments.count - 1 ? "VARIADIC " : ""

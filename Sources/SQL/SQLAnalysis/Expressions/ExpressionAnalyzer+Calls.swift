@@ -12,6 +12,7 @@ extension ExpressionAnalyzer {
     {
       return value
     }
+    if call.json != nil, let value = try JSONSyntax(analyzer: analyzer).value(of: call, scope) { return value }
     let mayReturnSet = call.name.count > 1 || routines(named: call.name).contains(where: \.returnsSet)
     if [.groupBy, .orderBy, .distinctOn].contains(analyzer.clause), let known = try repeatedSetCall(call, scope) {
       return known
@@ -20,10 +21,11 @@ extension ExpressionAnalyzer {
     if let value = try userAggregate(call, scope) { return value }
     if let value = try catalogMacro(call, scope) { return value }
     if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }
+    if let range = try SpecialCalls(analyzer: analyzer).userRange(call, scope) { return range }
     guard let name = call.name.last, isBuiltIn(call.name) else {
-      let arguments = try all(call.arguments, scope).map(\.type)
-      throw typing.noFunction(call, arguments)
+      throw typing.noFunction(call, try all(call.arguments, scope).map(\.type))
     }
+    if let value = try SpecialCalls(analyzer: analyzer).value(of: call, scope) { return value }
     if name == "grouping" { return try analyzer.grouping(call, scope) }
     if call.isWithinGroup { return try blanks.withoutLength(orderedSetAggregate(name, call, scope)) }
     if !call.argumentNames.isEmpty {
@@ -33,7 +35,6 @@ extension ExpressionAnalyzer {
       return try function(positional, scope)
     }
     if let record = try analyzer.populatedRecord(call, scope) { return record }
-    if name == "set_limit", call.arguments.count == 1 { return try setLimit(call, scope) }
     if name == "overlaps", call.arguments.count == 4 { return try overlaps(call, scope) }
     let signatures = catalog.functions(named: name)
     if signatures.contains(where: { $0.kind == .aggregate }) {
@@ -82,6 +83,7 @@ extension ExpressionAnalyzer {
       arguments += items
     }
     let types = arguments.map { $0.type.oid == SQLType.varchar.oid ? SQLType.text : $0.type }
+    let signatures = signatures + FunctionCatalog.forUserRanges(signatures, among: types)
     let fitting = typing.candidates(signatures.filter { $0.kind == .function }, count: arguments.count)
     // `float8(x)`: a function with the name of a type is a cast.
     if fitting.isEmpty || !isExact(fitting, types), arguments.count == 1,
@@ -114,15 +116,6 @@ extension ExpressionAnalyzer {
         at: call.location,
         hint: "Could not choose a best candidate function. You might need to add explicit type casts.")
     }
-  }
-
-  /// `set_limit` of `pg_trgm` is another way to set its threshold.
-  private func setLimit(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
-    let value = try typing.cast(
-      typing.cast(analyze(call.arguments[0], scope), to: .float4, at: call.location), to: .text, at: -1)
-    let set = try typing.builtIn(
-      "set_config", .text(SearchSettings.defaults[1].name), value, .constant(.boolean(false), .bool))
-    return try typing.cast(set, to: .float4, at: -1)
   }
 
   private func isExact(_ candidates: [TypeResolver.Candidate], _ types: [SQLType]) -> Bool {
@@ -425,7 +418,7 @@ extension ExpressionAnalyzer {
 
   /// 42883 for types without an order.
   func checkOrdering(_ type: SQLType, at location: SourceLocation) throws(SQLError) {
-    if type.oid == SQLType.vector.oid || type.entry?.typtype == "m" {
+    if type.base == .vector || type.base == .halfvec || type.entry?.typtype == "m" {
       throw unsupported("the order of type \(type.base.displayName)", at: location)
     }
     if mysql == nil, [.json, .xid, .xml, .point].contains(type) {

@@ -51,7 +51,7 @@ extension ExpressionAnalyzer {
         throw SQLError(mysql: 1247, "Reference '\(name)' not supported (an aggregate, a window or a volatile function)")
       }
       if Self.systemColumns.contains(name), let item = current.items.first(where: \.hasName) {
-        guard current.items.count(where: \.hasName) == 1 else {
+        guard current.items.count(where: { $0.hasName && $0.presence == nil }) == 1 else {
           throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)
         }
         return try systemColumn(name, item, at: location)
@@ -97,7 +97,10 @@ extension ExpressionAnalyzer {
       throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)
     }
     if let column = found.first { return column }
-    if Self.systemColumns.contains(name) { return try systemColumn(name, item, at: location) }
+    if Self.systemColumns.contains(name) {
+      guard item.presence == nil else { throw unsupported("a system column of OLD or NEW", at: location) }
+      return try systemColumn(name, item, at: location)
+    }
     // MySQL goes on to an outer query's table of the same name.
     if mysql != nil, let outer = scope.parent, self.item(relation, schema: schema, outer) != nil {
       return try qualified(name, relation: relation, schema: schema, outer, at: location)

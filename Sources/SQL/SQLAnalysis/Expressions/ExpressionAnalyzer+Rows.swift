@@ -17,8 +17,10 @@ extension ExpressionAnalyzer {
     var value = typing.call(TypeResolver.rowFunction, [try typing.row(fields)], type, .inline("($1)"))
     if item.mayBeMissing, !item.isJoin, !fields.isEmpty {
       value = typing.unless(
-        typing.conjunction((fields + presenceMarks(of: item)).map { .isNull($0, isNegated: false) }), value)
+        typing.conjunction(
+          (fields + RowPresence(analyzer: analyzer).marks(of: item)).map { .isNull($0, isNegated: false) }), value)
     }
+    if let presence = item.presence { value = typing.unless(.not(presence), value) }
     if item.fieldNames != nil { analyzer.notes.fieldAliases[value] = item.columns.map(\.name) }
     return value
   }

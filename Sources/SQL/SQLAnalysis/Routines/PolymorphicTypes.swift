@@ -21,6 +21,9 @@ extension SQLType {
   /// What this polymorphic range type stands for beside an argument that is a range or multirange.
   func concreteRange(beside argument: SQLType) -> SQLType? {
     guard let name = argument.rangeForm?.name else { return nil }
+    if argument.withoutDomain.definition != nil {
+      return entry?.name.hasSuffix("multirange") == true ? nil : argument.withoutDomain
+    }
     return .named(entry?.name.hasSuffix("multirange") == true ? name.dropLast("range".count) + "multirange" : name)
   }
 

@@ -43,15 +43,22 @@ extension Planner {
           "Name a language of pg_collation. To ignore letter case: provider = icu, locale = 'und-u-ks-level2', deterministic = false."
       )
     }
+    try checkLevel(of: found)
     collation.traits["collation"] = "\(found.oid)"
     (collation.traits["locale"], collation.traits["provider"]) = (locale, provider)
+  }
+
+  /// Throws 0A000 if some nodes may not know the collation.
+  package func checkLevel(of collation: TextCollation) throws(SQLError) {
+    guard collation.hasOptions else { return }
+    try Analyzer(planner: self, text: nil).expressions.requireLevel(
+      FeatureLevel.postgreSQL18, for: "collation \"\(collation.name)\"", at: -1)
   }
 
   /// The built-in collation for a locale of libc or ICU.
   package static func collation(_ locale: String, _ isDeterministic: Bool) -> TextCollation? {
     if let known = try? TextCollation(named: locale), known.isFolded != isDeterministic { return known }
-    let written = locale.lowercased().replacing("@colstrength=primary", with: "-u-ks-level1").replacing(
-      "@colstrength=secondary", with: "-u-ks-level2")
+    let written = languageTag(locale.lowercased())
     let parts = written.prefix { $0 != "." }.replacing("_", with: "-").split(
       separator: "-u-", omittingEmptySubsequences: false)
     let words = parts[0].split(separator: "-").map(String.init)
@@ -61,12 +68,26 @@ extension Planner {
         try? TextCollation(named: $0)
       }
     }
-    guard parts.count == 1, !written.contains("@") else { return nil }
-    if words == ["c"] { return written.contains(".") ? try? TextCollation(named: "C.utf8") : .binary }
+    guard parts.count <= 2 else { return nil }
+    let options = parts.dropFirst().map { "-u-" + $0 }.joined()
+    if words == ["c"], options.isEmpty { return written.contains(".") ? try? TextCollation(named: "C.utf8") : .binary }
     let names =
       words.isEmpty || words == ["root"]
       ? ["und"] : words.indices.reversed().map { words[...$0].joined(separator: "-") }
-    return names.lazy.compactMap { name in TextCollation.all.first { $0.locale?.lowercased() == name } }.first
+    return names.lazy.compactMap { name in TextCollation.all.first { $0.locale?.lowercased() == name + options } }.first
+  }
+
+  /// A locale with its keywords as in a language tag, and in one order: `de@colnumeric=yes` is `de-u-kn`.
+  private static func languageTag(_ locale: String) -> String {
+    let short = [
+      "colstrength=primary": "ks-level1", "colstrength=secondary": "ks-level2", "colnumeric=yes": "kn",
+      "colcasefirst=upper": "kf-upper", "colcasefirst=lower": "kf-lower",
+    ]
+    let parts = locale.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
+    let keywords = parts.dropFirst().flatMap { $0.split(separator: ";") }.map { short[String($0)] ?? String($0) }
+    guard keywords.isEmpty else { return parts[0] + "-u-" + keywords.sorted().joined(separator: "-") }
+    return locale.replacing("-kn-true", with: "-kn").replacing("-kn-kf-upper", with: "-kf-upper-kn")
+      .replacing("-kn-kf-lower", with: "-kf-lower-kn")
   }
 
   /// The collation that a stored text means by a name without a schema.
@@ -93,7 +114,10 @@ extension FunctionDefinition {
 extension ExpressionAnalyzer {
   func collation(_ name: QualifiedName, at location: SourceLocation = -1) throws(SQLError) -> TextCollation {
     let last = name.last ?? ""
-    if isBuiltIn(name), let known = try? TextCollation(named: last) { return planner.image.available(known) }
+    if isBuiltIn(name), let known = try? TextCollation(named: last) {
+      try planner.checkLevel(of: known)
+      return planner.image.available(known)
+    }
     try analyzer.lookUp(schema: name.dropLast().last, at: location)
     let stored = FunctionDefinition.collationPrefix + last
     var known = routines(named: name.dropLast() + [stored])

@@ -13,6 +13,9 @@ package struct TrailingBlanks: AnalyzerPart {
   private static let seeingFunctions: Set<String> = [
     "~~", "!~~", "~~*", "!~~*", "~", "!~", "~*", "!~*", "octet_length", "concat", "concat_ws", "format", "to_json",
     "to_jsonb", "json_build_object", "jsonb_build_object", "json_build_array", "jsonb_build_array", "json_agg",
+    "json_agg_strict", "jsonb_agg_strict", "json_object_agg_strict", "json_object_agg_unique",
+    "json_object_agg_unique_strict", "jsonb_object_agg_strict", "jsonb_object_agg_unique",
+    "jsonb_object_agg_unique_strict",
     "jsonb_agg", "json_object_agg", "jsonb_object_agg", "array_to_string", "array_to_json",
   ]
 

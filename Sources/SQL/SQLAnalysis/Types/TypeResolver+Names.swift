@@ -67,6 +67,9 @@ extension TypeResolver {
     for schema in name.name.count > 1 ? [name.name[name.name.count - 2]] : path {
       if schema == "pg_catalog", isBuiltIn { return nil }
       guard var found = userType(last, in: schema) else { continue }
+      if found.elementType ?? found == .halfvec {
+        try requireLevel(FeatureLevel.postgreSQL18, for: "type halfvec", at: name.location)
+      }
       if found.isOfExtension { found.modifier = try modifier(found, name) }
       guard name.modifiers.isEmpty || found.isOfExtension else {
         throw failure(.syntaxError, "type modifier is not allowed for type \"\(last)\"", at: name.location)

@@ -205,7 +205,8 @@ extension TypeResolver {
     let all: [Candidate]
     var types: [SQLType]
     if let left {
-      let signatures = catalog.infixOperators(named: symbol)
+      var signatures = catalog.infixOperators(named: symbol)
+      signatures += FunctionCatalog.forUserRanges(signatures, among: [left, right])
       // An exact match may assume that an unknown operand has the other's type.
       let assumed = (left.oid == unknown ? right.oid : left.oid, right.oid == unknown ? left.oid : right.oid)
       if assumed.0 != unknown,

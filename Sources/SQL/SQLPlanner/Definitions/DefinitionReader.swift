@@ -27,8 +27,14 @@ package struct DefinitionReader {
     guard let (analyzer, query) = try? resolve(view.query, path), analyzer.dependencies.called.isEmpty else {
       return nil
     }
-    for showsAllCasts in [false, true] {
-      var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty)
+    // Since version 16, a query of one relation names only its columns.
+    var forms = [(showsAllCasts: false, namesTables: true), (true, true)]
+    if names.session.version >= .v16, case .select(let select) = query.body, select.from.flatMap(\.relations).count == 1
+    {
+      forms.insert(contentsOf: [(false, false), (true, false)], at: 0)
+    }
+    for (showsAllCasts, namesTables) in forms {
+      var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: namesTables)
       (writer.showsAllCasts, writer.keepsInLists) = (showsAllCasts, keepsInLists)
       guard (try? writer.query(query, names: view.columns.map(\.name))) != nil else { return nil }
       if let (other, same) = try? resolve(writer.text, names.session.searchPath),

@@ -70,8 +70,10 @@ extension DefinitionWriter {
       text += ")"
     default:
       let takesAnyType = call.signature.argumentTypes.contains { $0.category == .pseudo }
+      let isConstructor = call.type.definition?.range?.name == call.signature.name
       try self.call(
-        Quoting.name(call.signature.name), takesAnyType ? call.arguments : call.arguments.map(withoutDomain))
+        isConstructor ? call.type.displayName : Quoting.name(call.signature.name),
+        takesAnyType ? call.arguments : call.arguments.map(withoutDomain))
     }
   }
 

@@ -5,8 +5,9 @@ import SQLTypes
 extension DefinitionWriter {
   /// - Parameter names: the names of the output columns, if they are not the query's own.
   mutating func query(_ query: Query, names: [String]? = nil) throws(SQLError) {
-    let start = indentation
-    defer { indentation = start }
+    let (start, outer) = (indentation, namesTables)
+    defer { (indentation, namesTables) = (start, outer) }
+    if !text.isEmpty { namesTables = true }
     if !query.commonTables.isEmpty { try commonTables(query.commonTables) }
     var isSetOperation = false
     switch query.body {

@@ -257,7 +257,7 @@ extension SelectStatement {
 extension CommonTable {
   fileprivate var isPart: Bool {
     switch statement {
-    case .insert, .update, .delete: true
+    case .insert, .update, .delete, .merge: true
     case .select(let query): !query.locking.isEmpty
     default: false
     }

@@ -126,9 +126,11 @@ extension RowwisePlanner {
     throws(SQLError) -> RowwisePlan
   {
     let width = analyzer.rangeTable[target.relation].columns.count
-    let hidden = analyzer.rangeTable[target.relation].columns.dropFirst(table.columns.count).map {
-      column -> RowwisePlan.HiddenColumn in
-      column.name == RangeTable.rowColumn ? .rowNumber : column.name == RangeTable.tabletColumn ? .tablet : .partition
+    let hidden = analyzer.rangeTable[target.relation].columns.enumerated().dropFirst(table.columns.count).map {
+      index, column -> RowwisePlan.HiddenColumn in
+      returnedColumns[index]
+        ?? (column.name == RangeTable.rowColumn
+          ? .rowNumber : column.name == RangeTable.tabletColumn ? .tablet : .partition)
     }
     var plan = RowwisePlan(table: table, isView: target.isView, source: source, hidden: hidden, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
@@ -182,8 +184,8 @@ extension RowwisePlanner {
       // Generated columns have their values only in the tablet.
       let moment: RowwisePlan.Check.Moment = table.columns.contains(where: \.isGenerated) ? .written : .new
       if event != .delete {
-        // MERGE never reads the rows that it inserts.
-        let readsNewRows = reads && !(isMerge && event == .insert)
+        // MERGE reads the rows that it inserts only to return them.
+        let readsNewRows = reads && !(isMerge && event == .insert && returning.values.isEmpty)
         tests.append(
           (
             moment, try allowed(policies, for: [command] + (readsNewRows ? ["select"] : []), isCheck: true),

@@ -23,6 +23,8 @@ final class RowwisePlanner {
   /// The tablet and the key of a row.
   private(set) var identity = [TypedExpression.constant(.null, .int8)]
   var returning: (values: [TypedExpression], columns: [Query.Column]) = ([], [])
+  /// The hidden columns that `analyzeReturning` has added, by their indexes.
+  var returnedColumns: [Int: RowwisePlan.HiddenColumn] = [:]
   /// What RETURNING reads of other tables, and the operands of `LateValues`.
   var others: [TypedExpression] = []
   private(set) var conflictClause: OnConflict?
@@ -32,7 +34,7 @@ final class RowwisePlanner {
   var neededColumns: [Int]?
   /// See `RowwisePlan`.
   var (reinsertsRows, isOneOfSeveral) = (false, false)
-  private(set) var keepsSourceOrder = false
+  var keepsSourceOrder = false
   var counting: RowCounting?
   var skipping: RowwisePlan.Skipping?
   /// Whether the row that is in the way of REPLACE is deleted. It is updated if nobody can tell.
@@ -85,83 +87,6 @@ final class RowwisePlanner {
 
   // MARK: Statements
 
-  func plan(_ merge: MergeStatement) throws(SQLError) -> RowwisePlan {
-    try refuseRules([.insert, .update, .delete], in: "MERGE")
-    let sourceScope = Scope(parent: outer)
-    let source = try analyzer.analyzeFrom([merge.source], sourceScope, outer: outer)[0]
-    guard !sourceScope.items.contains(where: { $0.name == scope.items[0].name }) else {
-      throw analyzer.failure(.duplicateAlias, "name \"\(scope.items[0].name)\" specified more than once")
-    }
-    scope.items += sourceScope.items
-    let match = try visible(test(merge.condition, scope), for: ["select"])
-    var actions: [Action] = []
-    for (place, clause) in merge.clauses.enumerated() {
-      guard !merge.clauses[..<place].contains(where: { $0.isMatched == clause.isMatched && $0.condition == nil }) else {
-        throw analyzer.failure(.syntaxError, "unreachable WHEN clause specified after unconditional WHEN clause")
-      }
-      let seen = clause.isMatched ? scope : sourceScope
-      var action =
-        switch clause.action {
-        case .update(let assignments): try update(assignments, seen)
-        case .delete: delete()
-        case .nothing: Action(event: [])
-        case .insert(let columns, let values, let overriding):
-          try insert(columns, values, overriding, merge.table, seen)
-        }
-      action.condition = .and([.isNull(identity[1], isNegated: clause.isMatched), try test(clause.condition, seen)])
-      actions.append(action)
-    }
-    let needsUnmatched = !merge.clauses.allSatisfy(\.isMatched)
-    if analyzer.steps.isStepwise || hasRowTriggers { keepsSourceOrder = keepOrder(of: source) || needsUnmatched }
-    // An inner join can index either side, so its rows are sorted afterwards.
-    let order = keepsSourceOrder && !needsUnmatched && !analyzer.steps.isStepwise ? numberRows(of: source) : []
-    // SQLite never changes the sides of a LEFT JOIN.
-    let join = FromNode.join(
-      needsUnmatched || keepsSourceOrder && order.isEmpty ? .left : .inner, source, .relation(target.relation),
-      condition: match)
-    let early = analyzer.steps.isStepwise ? volatileRoutines(in: .and([match] + actions.compactMap(\.condition))) : []
-    if !early.isEmpty { analyzer.steps.searchChangesSettings = true }
-    var search = try search(actions, from: [join], where: nil, order: order)
-    (search.isMerge, search.keepsSourceOrder, search.earlyRoutines) = (true, keepsSourceOrder, early)
-    return try complete(.search(search), checksOldRows: true)
-  }
-
-  private var hasRowTriggers: Bool {
-    let image = analyzer.planner.image
-    return image.family(of: table.id).flatMap { image.triggers(of: $0.id) }.contains {
-      $0.trigger?.kind.contains(.row) == true
-    }
-  }
-
-  /// Gives a sorted subquery an OFFSET, without which a join ignores its ORDER BY. false for any other source.
-  private func keepOrder(of source: FromNode) -> Bool {
-    guard case .relation(let id) = source, case .subquery(var query) = analyzer.rangeTable[id].source,
-      !query.orderBy.isEmpty
-    else { return false }
-    query.offset = query.offset ?? .constant(.integer(0), .int8)
-    analyzer.rangeTable.replace(id, .subquery(query))
-    return true
-  }
-
-  /// Gives a subquery a hidden column with the numbers of its rows, and returns the order by it.
-  private func numberRows(of source: FromNode) -> [SortKey] {
-    guard case .relation(let id) = source, case .subquery(let query) = analyzer.rangeTable[id].source,
-      query.columns.count == analyzer.rangeTable[id].columns.count,
-      let signature = FunctionCatalog.planning.functions(named: "row_number").first
-    else { return [] }
-    let sorted = analyzer.rangeTable.add(query, name: "*SOURCE*")
-    let columns = query.columns.enumerated().map { TypedExpression.column(relation: sorted, index: $0, $1.type) }
-    let number = TypedExpression.WindowCall(
-      signature: signature, arguments: [], isStar: false, filter: nil, partitionBy: [], orderBy: [], frame: nil,
-      type: .int8)
-    let select = Select(targets: columns + [.window(number)], from: [.relation(sorted)], hasWindows: true)
-    analyzer.rangeTable.replace(id, .subquery(Query(select)))
-    analyzer.rangeTable.extend(id, with: [.init(name: "*NUMBER*", type: .int8)])
-    return [
-      SortKey(expression: .column(relation: id, index: columns.count, .int8), isDescending: false, nullsFirst: true)
-    ]
-  }
-
   func plan(_ insert: InsertStatement, isCopy: Bool = false) throws(SQLError) -> RowwisePlan {
     var statement = insert
     let image = analyzer.planner.image
@@ -201,7 +126,7 @@ final class RowwisePlanner {
     }
     if conflict != nil { try refuseRules([.insert, .update], in: "ON CONFLICT") }
     let source = try isCopy ? inserter.copySource() : inserter.source(outer, commonTables)
-    returning = try analyzer.writes.returningTargets(insert.returning, scope)
+    try analyzeReturning(insert.returning, insert.rowAliases)
     let rows = RowwisePlan.Source.rows(source, inserter.autoIncrement)
     conflictClause = conflict
     let arbiter = if let conflict { try inserter.inference.arbiter(conflict, scope) } else { IndexDefinition?.none }
@@ -218,7 +143,7 @@ final class RowwisePlanner {
     // This finds the statement's last parameters.
     _ = try conflictAction(assignments, condition)
     var plan = try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
-    if !deletesReplaced, skipping == nil, sourceColumns == nil, target.named.id == table.id {
+    if !deletesReplaced, skipping == nil, sourceColumns == nil, target.named.id == table.id, returnedColumns.isEmpty {
       plan.upsert = inserter.upsertOnPieces(of: plan, source)
     }
     return plan
@@ -357,7 +282,7 @@ final class RowwisePlanner {
     return Action(event: .delete)
   }
 
-  private func insert(
+  func insert(
     _ columns: [AssignmentTarget], _ values: [Expression], _ overriding: InsertStatement.Overriding,
     _ name: RelationName, _ scope: Scope
   ) throws(SQLError) -> Action {

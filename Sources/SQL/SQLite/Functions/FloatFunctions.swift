@@ -136,7 +136,7 @@ enum FloatFunctions {
   }
 
   /// Xorshift after `setseed`; otherwise the system's generator.
-  private static func random(_ context: SessionContext) -> Double {
+  static func random(_ context: SessionContext) -> Double {
     var drawn: UInt64?
     context.withRandomState? { kept in
       guard var state = kept else { return }

@@ -11,16 +11,16 @@ enum RangeFunctions {
     return range
   }
 
-  /// (name of the range type, lower bound, upper bound, flags such as `[)`); a bound that is NULL is none.
+  /// (name of the range type or of a user's subtype, lower bound, upper bound, flags such as `[)`); a bound that is NULL is none.
   private static let make = ScalarFunction("pg_range_make", 4, isStrict: false) { a, _ throws(SQLError) in
     if a.isNull(3) { throw SQLError(.dataException, "range constructor flags argument must not be null") }
     let flags = a.text(3)
-    guard ["[)", "[]", "(]", "()"].contains(flags), let form = SQLType.named(a.text(0))?.entry?.form as? RangeForm
-    else {
+    guard ["[)", "[]", "(]", "()"].contains(flags), let named = SQLType.named(a.text(0)) else {
       throw SQLError(
         .syntaxError, "invalid range bound flags",
         hint: "Valid values are \"[]\", \"[)\", \"(]\", and \"()\".")
     }
+    let form = named.entry?.form as? RangeForm ?? RangeForm(ofUser: "", subtype: named)
     let range = try form.range(
       RangeValue.Bound(a.isNull(1) ? nil : a[1], isInclusive: flags.hasPrefix("[")),
       RangeValue.Bound(a.isNull(2) ? nil : a[2], isInclusive: flags.hasSuffix("]")))

@@ -91,10 +91,15 @@ enum RangeIndexKeys {
     return min(range.lower.value.map(position) ?? 0, upper)...upper
   }
 
-  /// A greater value never has a smaller position. Numerics that round to the same double share one.
+  /// A greater value never has a smaller position. Numerics that round to the same double share one, as do
+  /// bytes whose first eight are equal.
   private static func position(_ value: StoredValue) -> UInt64 {
     if case .integer(let integer) = value { return UInt64(bitPattern: integer) ^ 1 << 63 }
-    guard let number = value.textValue.flatMap({ Double($0) }), !number.isNaN else { return .max }
+    if case .blob(let bytes) = value {
+      return (bytes + Array(repeating: 0, count: 8)).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+    }
+    let real: Double? = if case .real(let real) = value { real + 0 } else { value.textValue.flatMap { Double($0) } }
+    guard let number = real, !number.isNaN else { return .max }
     return number < 0 ? ~number.bitPattern : number.bitPattern | 1 << 63
   }
 }

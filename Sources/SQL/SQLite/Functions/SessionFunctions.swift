@@ -6,9 +6,9 @@ enum SessionFunctions {
   static let all: [ScalarFunction] = session + settings + types
 
   private static func session(
-    _ name: String, isDeterministic: Bool = true, _ body: @escaping @Sendable (SessionContext) -> StoredValue
+    _ name: String, _ body: @escaping @Sendable (SessionContext) -> StoredValue
   ) -> ScalarFunction {
-    ScalarFunction("pg_\(name)", 0, isDeterministic: isDeterministic) { _, context throws(SQLError) in body(context) }
+    ScalarFunction("pg_\(name)", 0) { _, context throws(SQLError) in body(context) }
   }
 
   private static let session: [ScalarFunction] = [
@@ -16,12 +16,13 @@ enum SessionFunctions {
     session("session_user") { .text($0.sessionUser) },
     session("current_database") { .text($0.database) },
     session("current_schema") { .optional($0.searchPath.first) },
-    session("version") { .text($0.version) },
+    session("version") {
+      .text("PostgreSQL \(PostgreSQLVersion(setting: $0.settings[PostgreSQLVersion.settingName]).text) (Kunlog)")
+    },
     session("backend_pid") { .integer(Int64($0.backendProcessID)) },
     // A compute node replaces these three.
     session("client_address") { _ in .null }, session("server_address") { _ in .null },
     session("txid_current") { .integer($0.transactionID) },
-    session("gen_random_uuid", isDeterministic: false) { _ in .blob(randomUUID()) },
     ScalarFunction("pg_current_schemas", 1) { a, context throws(SQLError) in
       let implicit = a.integer(0) != 0 && !context.searchPath.contains("pg_catalog") ? ["pg_catalog"] : []
       return .text(ArrayText.text(implicit + context.searchPath))
@@ -37,16 +38,6 @@ enum SessionFunctions {
       throw SQLError(.featureNotSupported, "pg_sleep is not supported inside a larger query")
     },
   ]
-
-  /// A version 4 UUID (RFC 4122).
-  static func randomUUID() -> [UInt8] {
-    var generator = SystemRandomNumberGenerator()
-    var bytes: [UInt8] = []
-    for _ in 0..<2 { withUnsafeBytes(of: generator.next()) { bytes.append(contentsOf: $0) } }
-    bytes[6] = bytes[6] & 0x0f | 0x40
-    bytes[8] = bytes[8] & 0x3f | 0x80
-    return bytes
-  }
 
   private static let settings: [ScalarFunction] = [
     ScalarFunction("pg_current_setting", -1, isDeterministic: false) { a, context throws(SQLError) in
@@ -97,7 +88,9 @@ enum SessionFunctions {
         return .text(oid == SQLType.bpchar.oid ? "bpchar" : "bpchar[]")
       }
       if oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension {
-        return .text(context.conversion.nameObject(.regtype, oid).map(context.conversion.quoting) ?? "???")
+        let name = context.conversion.nameObject(.regtype, oid).map(context.conversion.quoting) ?? "???"
+        guard modifier >= 0, SQLType(oid: oid).isOfExtension else { return .text(name) }
+        return .text(name.hasSuffix("[]") ? name.dropLast(2) + "(\(modifier))[]" : name + "(\(modifier))")
       }
       return .text(context.conversion.quoting(SQLType(oid: oid, modifier: modifier).displayName))
     },

@@ -74,7 +74,8 @@ enum VectorFunctions {
       guard !array.texts.contains(nil) else { throw SQLError(.nullValueNotAllowed, "array must not contain nulls") }
       return try VectorForm.stored(array.texts.map { $0.flatMap { Float($0) } ?? .nan })
     },
-    ScalarFunction(modifying: .vector),
+    ScalarFunction("pg_halfvec", 1) { a, _ throws(SQLError) in try VectorForm.halved(floats(a)) },
+    ScalarFunction(modifying: .vector), ScalarFunction(modifying: .halfvec),
   ]
 
   private typealias Point = (x: Double, y: Double)

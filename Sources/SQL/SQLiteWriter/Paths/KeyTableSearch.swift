@@ -109,7 +109,10 @@ struct KeyTableAnalysis {
     case (.document, "?|"): return search(part, .anyKey, "pg_index_jsonb_names($1)", value)
     case (.document, "?&"): return search(part, .allKeys, "pg_index_jsonb_names($1)", value)
     case (.ranges, "@>"), (.ranges, "<@"), (.ranges, "&&"):
-      return search(part, .intervals, "pg_search_range('\(name)', $1)", value)
+      // Bytes would be read as a range.
+      let isBytes = [SQLType.uuid, .bytea].contains(value.type.withoutDomain.base)
+      let wanted = isBytes ? "pg_range_make('bytea', coalesce($1, x''), coalesce($1, x''), '[]')" : "$1"
+      return search(part, .intervals, "pg_search_range('\(name)', \(wanted))", value)
     case (.lexemes, _) where ["@@", "@@@"].contains(call.signature.name):
       var found = search(part, .alternatives, "pg_search_lexemes($1)", value)
       found.isExact = .inline("pg_search_is_exact($1)", [value])

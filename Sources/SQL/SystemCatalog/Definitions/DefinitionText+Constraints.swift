@@ -21,12 +21,20 @@ extension DefinitionText {
         + (included.isEmpty ? "" : " INCLUDE " + Quoting.columnList(included, of: table)) + (deferral ?? "")
     }
     guard let (table, check) = check(ofConstraint: oid) else {
-      return domainCheck(oid, isPretty: isPretty) ?? foreignKeyDefinition(oid)
+      return domainCheck(oid, isPretty: isPretty) ?? foreignKeyDefinition(oid) ?? notNull(oid)
     }
     let text =
       "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
       + (image.properties(of: table.id).contains(.inheritance(.ownCheck(check.name))) ? " NO INHERIT" : "")
     return objects.image.isValidated(check, of: table) ? text : text + " NOT VALID"
+  }
+
+  private func notNull(_ oid: UInt32) -> String? {
+    guard (CatalogOID.firstNotNull..<0x8000_0000).contains(oid) else { return nil }
+    let ids = stride(
+      from: (oid - CatalogOID.firstNotNull) >> 11, to: image.nextObjectID.rawValue, by: Int(CatalogOID.notNullTables))
+    let columns = ids.compactMap { image.tables[ObjectID(rawValue: $0)]?.definition(ofAttribute: Int(oid & 0x7ff)) }
+    return columns.first(where: \.isNotNull).map { "NOT NULL " + Quoting.name($0.name) }
   }
 
   /// The index of a constraint.

@@ -80,6 +80,20 @@ struct DefinitionText: CatalogPart {
       + clauses(of: index, table, isPretty: isPretty)
   }
 
+  /// PostgreSQL knows a collation with options only by a user's name for it.
+  private func shownName(of collation: TextCollation) -> String {
+    guard collation.hasOptions, let own = objects.functions.first(where: { $0.collation == collation }) else {
+      return Quoting.name(collation.name)
+    }
+    return names.qualified(own.shownName, in: own.schemaID)
+  }
+
+  private func shownName(ofClass name: String) -> String {
+    let owner = SystemOperatorClass.all.first { $0.name == name }?.extensionName
+    return image.extensions.values.first { $0.name == owner }.map { names.qualified(name, in: $0.schemaID) }
+      ?? Quoting.name(name)
+  }
+
   /// The definition from USING on.
   ///
   /// - Parameter asConstraint: with the operators of an exclusion constraint.
@@ -90,9 +104,9 @@ struct DefinitionText: CatalogPart {
     let parts = index.parts.enumerated().map { place, part in
       var text = keyText(part, table, isPretty: isPretty)
       if let collation = part.shownCollation(for: table.type(of: part)) {
-        text += " COLLATE " + Quoting.name(collation.name)
+        text += " COLLATE " + shownName(of: collation)
       }
-      if let name = part.shownOperatorClass { text += " " + Quoting.name(name) }
+      if let name = part.shownOperatorClass { text += " " + shownName(ofClass: name) }
       if part.isDescending { text += " DESC" }
       if part.nullsFirst != part.isDescending { text += part.nullsFirst ? " NULLS FIRST" : " NULLS LAST" }
       return asConstraint ? "\(text) WITH \(options.exclusion[place])" : text

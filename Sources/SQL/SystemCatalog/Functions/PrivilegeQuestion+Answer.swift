@@ -25,7 +25,8 @@ extension PrivilegeQuestion {
       scope = column
     }
     var isAllowed = false
-    for (word, toGrant) in items {
+    // RULE is an old privilege that nobody has.
+    for (word, toGrant) in items where word != "rule" {
       let wanted = Privileges(word: word) ?? .usage
       let held: Privileges
       switch self {
@@ -35,7 +36,7 @@ extension PrivilegeQuestion {
       case .role:
         let other =
           PredefinedRole(id) == .databaseOwner ? image.database(named: view.session.database)?.ownerID ?? id : id
-        held = (word == "member" ? image.isMember(role, of: other) : image.acts(role, as: other)) ? wanted : []
+        held = (word != "usage" ? image.isMember(role, of: other) : image.acts(role, as: other)) ? wanted : []
       // The type of a table's rows.
       case .type where image.types[id] == nil && image.relation(id) != nil: held = .usage
       case _ where SystemRelations.isRestricted(id) && !SystemRelations.opensRestricted(to: role, image): held = []
@@ -53,12 +54,12 @@ extension PrivilegeQuestion {
   /// The privileges that can be asked for.
   private var words: [String] {
     switch self {
-    case .table: ["select", "insert", "update", "delete", "truncate", "references", "trigger"]
+    case .table: ["select", "insert", "update", "delete", "truncate", "references", "trigger", "maintain", "rule"]
     case .column, .anyColumn: ["select", "insert", "update", "references"]
     case .sequence: ["usage", "select", "update"]
     case .schema: ["usage", "create"]
     case .database: ["create", "connect", "temporary", "temp"]
-    case .role: ["usage", "member"]
+    case .role: ["usage", "member", "set"]
     case .function: ["execute"]
     case .type, .language: ["usage"]
     case .tablespace: ["create"]
@@ -99,7 +100,7 @@ extension PrivilegeQuestion {
 
   /// An unknown number gives false, but an unknown name of a system relation's column is an error.
   private func hasColumn(_ column: StoredValue, of id: ObjectID, _ view: CatalogView) throws(SQLError) -> Bool {
-    let system = SystemRelations.relation(oid: id.rawValue)
+    let system = view.session.systemRelations.relation(oid: id.rawValue)
     guard let number = column.integerValue else {
       guard let system, !system.columns.contains(where: { .text($0.name) == column }) else { return true }
       throw SQLError.missingColumn(column.textValue ?? "", of: system.name)

@@ -15,9 +15,18 @@ extension RecordFunction {
       case "pg_get_publication_tables": try PostgresCatalog(view).publishedTables(of: text)
       case "pg_partition_tree":
         try partitionTree(ObjectID(rawValue: UInt32(clamping: arguments[1].integerValue ?? 0)), view.image)
+      case "pg_get_sequence_data":
+        [sequenceData(ObjectID(rawValue: UInt32(clamping: arguments[1].integerValue ?? 0)), view)]
       default: try function.rows(try ArrayText.parse(text).texts, view)
       }
     return .text(ArrayText.text(rows.map(RecordText.text)))
+  }
+
+  private static func sequenceData(_ id: ObjectID, _ view: CatalogView) -> [String?] {
+    guard let sequence = view.image.sequences[id],
+      RoleAccess(view.sessionRole, view.image).privileges(on: id, scope: .object, toGrant: false).contains(.select)
+    else { return [nil, nil] }
+    return [String(sequence.lastReserved ?? sequence.resumesAt), sequence.lastReserved == nil ? "f" : "t"]
   }
 
   /// Level by level.

@@ -16,7 +16,7 @@ struct MySQLCatalog: CatalogPart {
         + allViews.map { named($0.schemaID, $0.name, ["table_type": .text("VIEW"), "table_comment": .text("VIEW")]) }
         + objects.sequences.filter { $0.ownerTableID == nil && isListed($0.schemaID) }.map {
           named($0.schemaID, $0.name, ["table_type": .text("SEQUENCE"), "engine": .text("InnoDB")])
-        }
+        } + systemViews
     case "columns":
       rows(columnRows)
         + mysqlViews.flatMap { view in
@@ -85,6 +85,12 @@ struct MySQLCatalog: CatalogPart {
     var whole = row
     whole.add(["table_schema": schema, "constraint_schema": schema, "index_schema": schema, "table_name": .text(name)])
     return whole
+  }
+
+  private var systemViews: [CatalogRow] {
+    MySQLSchema.names(in: "information_schema").map {
+      ["table_schema": .text("information_schema"), "table_name": .text($0), "table_type": .text("SYSTEM VIEW")]
+    }
   }
 
   private var schemata: [CatalogRow] {

@@ -8,7 +8,7 @@ enum AccessList {
   static let names: [(letter: Character, name: String)] = [
     ("a", "INSERT"), ("r", "SELECT"), ("w", "UPDATE"), ("d", "DELETE"), ("D", "TRUNCATE"), ("x", "REFERENCES"),
     ("t", "TRIGGER"), ("X", "EXECUTE"), ("U", "USAGE"), ("C", "CREATE"), ("T", "TEMPORARY"), ("c", "CONNECT"),
-    ("s", "SET"), ("A", "ALTER SYSTEM"),
+    ("s", "SET"), ("A", "ALTER SYSTEM"), ("m", "MAINTAIN"),
   ]
 
   /// What an owner and everybody may do with an object if nothing was granted, by the kind's letter.
@@ -19,9 +19,10 @@ enum AccessList {
 
   /// `acldefault(kind, owner)`.
   static func standard(_ kind: String, owner: UInt32, _ view: CatalogView) throws(SQLError) -> StoredValue {
-    guard let privileges = defaults[kind] else {
+    guard var privileges = defaults[kind] else {
       throw SQLError(.internalError, "unrecognized object type abbreviation: \(kind)")
     }
+    if kind == "r", view.version >= .v17 { privileges.owner += "m" }
     let exists = view.image.role(ObjectID(rawValue: owner)) != nil || owner == CatalogOID.bootstrapOwner
     let name = exists ? Quoting.name(view.names.roleName(owner)) : String(owner)
     let items = [

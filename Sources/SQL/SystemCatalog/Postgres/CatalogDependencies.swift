@@ -22,7 +22,7 @@ package struct CatalogDependencies: CatalogPart {
   func dependencies() -> [CatalogRow] {
     ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
       + typesOfRoutines() + parentsAndRules() + columnsOfStatistics() + needsOfDefinitions() + functionsOfTables()
-      + clonedTriggers()
+      + clonedTriggers() + indexesOfConstraints()
       + relationsOfDomainsAndRoutines().map { user, relation in
         let catalog = image.types[user] == nil ? objects.catalog(of: user) : CatalogOID.typeCatalog
         return row((catalog, user.rawValue, 0), on: (CatalogOID.relationCatalog, relation.rawValue, 0), "n")
@@ -135,6 +135,21 @@ package struct CatalogDependencies: CatalogPart {
         ? (CatalogOID.relationCatalog, part.parentID.rawValue, 0) : (CatalogOID.ruleCatalog, part.id.rawValue, 0)
       return Set(part.dependencies).sorted().map { row(object, on: (objects.catalog(of: $0), $0.rawValue, 0), "n") }
     }
+  }
+
+  private func indexesOfConstraints() -> [CatalogRow] {
+    objects.indexes.filter(\.isConstraint).map {
+      row(
+        (CatalogOID.relationCatalog, $0.id.rawValue, 0),
+        on: (CatalogOID.constraintCatalog, CatalogOID.constraint(of: $0), 0), "i")
+    }
+      + objects.foreignKeys.compactMap { _, key in
+        image.index(for: key).map {
+          row(
+            (CatalogOID.constraintCatalog, key.id.rawValue, 0), on: (CatalogOID.relationCatalog, $0.id.rawValue, 0), "n"
+          )
+        }
+      }
   }
 
   private func clonedTriggers() -> [CatalogRow] {

@@ -26,7 +26,9 @@ struct CatalogGrants: CatalogPart {
     return .text(
       ArrayText.text(
         entries.map { grant in
-          let letters = AccessList.names.filter { grant.privileges.words.contains($0.name) }.map {
+          let letters = AccessList.names.filter {
+            grant.privileges.words.contains($0.name) && ($0.letter != "m" || objects.version >= .v17)
+          }.map {
             "\($0.letter)" + (grant.grantOptions.words.contains($0.name) ? "*" : "")
           }
           return "\(name(grant.grantee))=\(letters.joined())/\(name(grant.grantor))"
@@ -53,7 +55,10 @@ struct CatalogGrants: CatalogPart {
     }
     if scope == .object || target == .database {
       let place = isPublicFirst && grants.first.map { $0.grantee == nil } == true ? 1 : 0
-      grants.insert(PrivilegeGrant(objectID: id, grantee: owner, privileges: scope.all(on: target)), at: place)
+      grants.insert(
+        PrivilegeGrant(
+          objectID: id, grantee: owner, privileges: scope.all(on: target, withMaintain: objects.version >= .v17)),
+        at: place)
     }
     for place in grants.indices where grants[place].grantor == nil { grants[place].grantor = owner }
     return grants
@@ -115,10 +120,12 @@ struct CatalogGrants: CatalogPart {
   }
 
   func members() -> [CatalogRow] {
-    memberships.map {
+    memberships.enumerated().map {
       [
-        "roleid": .oid($0.roleID.rawValue), "member": .oid($0.memberID.rawValue),
-        "grantor": .oid(CatalogOID.bootstrapOwner), "admin_option": .boolean($0.isAdmin),
+        "oid": .oid(CatalogOID.constraintOffset - 1 - UInt32($0)), "roleid": .oid($1.roleID.rawValue),
+        "member": .oid($1.memberID.rawValue), "grantor": .oid(CatalogOID.bootstrapOwner),
+        "admin_option": .boolean($1.isAdmin),
+        "inherit_option": .boolean(image.inherits($1.memberID)), "set_option": .boolean(true),
       ]
     }
   }

@@ -95,6 +95,7 @@ extension PostgresCatalog {
         "collisdeterministic": .boolean(!collation.isFolded),
         "collencoding": .integer(-1), "collcollate": locale, "collctype": locale,
         "colliculocale": collation.locale.map { .text($0) } ?? .null,
+        "colllocale": collation.locale.map { .text($0) } ?? .null,
       ]
     }
   }
@@ -128,7 +129,11 @@ extension PostgresCatalog {
     [
       ["oid": .oid(Self.mysqlLanguage), "lanname": .name("mysql"), "lanpltrusted": .boolean(true)],
       ["oid": .oid(12), "lanname": .name("internal")], ["oid": .oid(14), "lanname": .name("sql")],
-      ["oid": .oid(CatalogOID.proceduralLanguage), "lanname": .name("plpgsql"), "lanpltrusted": .boolean(true)],
+      [
+        "oid": .oid(CatalogOID.proceduralLanguage), "lanname": .name("plpgsql"), "lanpltrusted": .boolean(true),
+        "lanispl": .boolean(true), "lanowner": .oid(CatalogOID.bootstrapOwner),
+        "lanplcallfoid": .oid(SystemFunctions.handlerOID),
+      ],
     ]
   }
 

@@ -39,6 +39,20 @@ extension PostgresCatalog {
       }
     }
     return rows + foreignKeyRows() + domainChecks()
+      + (objects.version >= .v18 ? objects.tables.flatMap(notNullRows) : [])
+  }
+
+  private func notNullRows(of table: TableDefinition) -> [CatalogRow] {
+    table.columns.enumerated().filter { $1.isNotNull && image.materializedViews[table.id] == nil }.map {
+      place, column in
+      let number = table.attributeNumber(ofColumn: place + 1)
+      var row = constraintRow(
+        oid: CatalogOID.notNull(table.id, number), name: image.notNullName(column.name, of: table).name,
+        schema: table.schemaID.rawValue, kind: "n", table: table.id.rawValue, columns: [number])
+      let parents = image.notNullParents(column.name, of: table)
+      (row["conislocal"], row["coninhcount"]) = (.boolean(parents == 0), .number(parents))
+      return row
+    }
   }
 
   /// The checks of domains; they belong to the relation with the oid 0.
@@ -63,7 +77,7 @@ extension PostgresCatalog {
     [
       "oid": .oid(oid), "conname": .name(name), "connamespace": .oid(schema), "contype": .text(kind),
       "convalidated": .boolean(true), "conrelid": .oid(table), "confupdtype": .text(" "), "confdeltype": .text(" "),
-      "confmatchtype": .text(" "), "conislocal": .boolean(true),
+      "confmatchtype": .text(" "), "conislocal": .boolean(true), "conenforced": .boolean(true),
       "conkey": columns.isEmpty ? .null : CatalogRow.array(columns.map(String.init)),
     ]
   }
@@ -82,7 +96,7 @@ extension PostgresCatalog {
         "confrelid": .oid(key.referencedTableID.rawValue), "confupdtype": .text(key.options.onUpdate.letter),
         "confdeltype": .text(key.options.onDelete.letter),
         "confmatchtype": .text(key.options.isMatchFull ? "f" : "s"), "conislocal": .boolean(true),
-        "connoinherit": .boolean(true), "conkey": numbers(key.columns, table),
+        "connoinherit": .boolean(true), "conenforced": .boolean(true), "conkey": numbers(key.columns, table),
         "confkey": numbers(key.referencedColumns, other),
         "confdelsetcols": key.setColumns.isEmpty ? .null : numbers(key.setColumns, table),
       ]

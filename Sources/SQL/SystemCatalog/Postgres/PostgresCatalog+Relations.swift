@@ -70,7 +70,8 @@ extension PostgresCatalog {
       "relkind": .text(kind), "relnatts": .number(columns),
       "relispopulated": .boolean(true),
       "relreplident": .text(
-        kind == "r" || kind == "p" ? objects.publications.identity(of: ObjectID(rawValue: oid)).letter : "n"),
+        kind == "r" || kind == "p" || kind == "m"
+          ? objects.publications.identity(of: ObjectID(rawValue: oid)).letter : "n"),
     ]
   }
 
@@ -148,7 +149,8 @@ extension PostgresCatalog {
         if position == commented { row["atttypmod"] = .integer(-Int64(table.id.rawValue)) }
         row["atthasmissing"] = .boolean(column.missingValue != nil)
         row["atthasdef"] = .boolean(column.defaultExpression != nil && column.identity == nil)
-        row["attgenerated"] = .text(column.isGenerated ? "s" : "")
+        let isVirtual = objects.version >= .v18 && column.isGenerated && image.isVirtual(column.name, of: table)
+        row["attgenerated"] = .text(isVirtual ? "v" : column.isGenerated ? "s" : "")
         row["attidentity"] = .text(column.identity.map { $0 == .always ? "a" : "d" } ?? "")
         rows.append(row)
       }
@@ -190,9 +192,11 @@ extension PostgresCatalog {
     let type = type == .mysqlUUID && objects.session.isDumping ? .dumpedUUID : type.forClients
     let entry = type.entry
     // PostgreSQL can load a dump only with the user's name for such a collation.
-    let named = type.folding.flatMap { folding in objects.functions.first { $0.collation == folding }?.id.rawValue }
+    let special = type.collation?.hasOptions == true ? type.collation : type.folding
+    let named = special.flatMap { special in objects.functions.first { $0.collation == special }?.id.rawValue }
     return [
-      "attrelid": .oid(relation), "attname": .name(name), "atttypid": .oid(type.oid), "attstattarget": .integer(-1),
+      "attrelid": .oid(relation), "attname": .name(name), "atttypid": .oid(type.oid),
+      "attstattarget": objects.version >= .v17 ? .null : .integer(-1),
       "attlen": .number(Int(entry?.lengthBytes ?? -1)), "attnum": .number(number), "attcacheoff": .integer(-1),
       "attacl": CatalogGrants(objects).accessList(ObjectID(rawValue: relation), .column(attribute: number)),
       "atttypmod": .integer(Int64(type.typmod)), "attbyval": .boolean(entry?.isByValue ?? false),
@@ -278,10 +282,10 @@ extension PostgresCatalog {
   }
 
   func rewriteRules() -> [CatalogRow] {
-    objects.views.map {
+    (objects.views.map(\.id) + objects.tables.map(\.id).filter { image.materializedViews[$0] != nil }).map {
       [
-        "oid": .oid($0.id.rawValue + CatalogOID.constraintOffset), "rulename": .name("_RETURN"),
-        "ev_class": .oid($0.id.rawValue),
+        "oid": .oid($0.rawValue + CatalogOID.constraintOffset), "rulename": .name("_RETURN"),
+        "ev_class": .oid($0.rawValue),
         "ev_type": .text("1"), "ev_enabled": .text("O"), "is_instead": .boolean(true),
       ]
     }

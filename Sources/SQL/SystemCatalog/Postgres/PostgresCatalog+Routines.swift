@@ -90,6 +90,7 @@ extension PostgresCatalog {
         "collencoding": .integer(isICU ? -1 : 6),
         "collisdeterministic": .boolean($0.collation?.isFolded != true), "collcollate": isICU ? .null : locale,
         "collctype": isICU ? .null : locale, "colliculocale": isICU ? locale : .null,
+        "colllocale": isICU ? locale : .null,
       ]
     }
   }

@@ -17,7 +17,7 @@ extension PostgresCatalog {
         "oid": .oid(attachment.id.rawValue), "pubname": .name(attachment.name),
         "pubowner": .oid(attachment.dependencies.first?.rawValue ?? 0),
         "puballtables": .boolean(publication.hasAllTables),
-        "pubviaroot": .boolean(publication.usesPartitionRoot),
+        "pubviaroot": .boolean(publication.usesPartitionRoot), "pubgencols": .text("n"),
       ]
       for action in Publication.Action.allCases {
         row["pub" + action.rawValue] = .boolean(publication.actions.contains(action))

@@ -74,14 +74,22 @@ extension PostgresCatalog {
   }
 
   func ranges() -> [CatalogRow] {
-    TypeTable.entries.compactMap { entry in
+    func row(_ oid: UInt32, _ subtype: SQLType, multirange: StoredValue) -> CatalogRow {
+      [
+        "rngtypid": .oid(oid), "rngsubtype": .oid(subtype.oid), "rngmultitypid": multirange,
+        "rngsubopc": .oid(SystemOperatorClass.oid(nil, "btree", of: subtype)),
+      ]
+    }
+    let builtIn = TypeTable.entries.compactMap { entry in
       (entry.form as? MultirangeForm).map {
-        [
-          "rngtypid": .oid(SQLType.named($0.range.name)?.oid ?? 0), "rngsubtype": .oid($0.range.subtype.oid),
-          "rngmultitypid": .oid(entry.oid),
-        ]
+        row(SQLType.named($0.range.name)?.oid ?? 0, $0.range.subtype, multirange: .oid(entry.oid))
       }
     }
+    // The ranges of users have no multiranges. With NULL, pg_dump names none.
+    return builtIn
+      + objects.definedTypes.compactMap { type in
+        if case .range(let subtype) = type.kind { row(type.id.rawValue, subtype, multirange: .null) } else { nil }
+      }
   }
 
   /// The rows of pg_type that come after the built-in types'.

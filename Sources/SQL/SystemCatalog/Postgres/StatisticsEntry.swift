@@ -23,7 +23,8 @@ struct StatisticsEntry: CatalogPart {
     return [
       "oid": .oid(attachment.id.rawValue), "stxrelid": .oid(table.id.rawValue), "stxname": .name(attachment.name),
       "stxnamespace": .oid(object.schemaID.rawValue), "stxowner": .oid(object.ownerID.rawValue),
-      "stxstattarget": .number(Int(object.target)), "stxkeys": .text(keys.joined(separator: " ")),
+      "stxstattarget": object.target < 0 && objects.version >= .v17 ? .null : .number(Int(object.target)),
+      "stxkeys": .text(keys.joined(separator: " ")),
       "stxkind": CatalogRow.array(kinds + (object.expressions.isEmpty ? [] : ["e"])),
       "stxexprs": CatalogRow.optional(object.expressions.joined(separator: ", ")),
     ]

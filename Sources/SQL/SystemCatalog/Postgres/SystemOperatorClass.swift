@@ -30,7 +30,10 @@ struct SystemOperatorClass: Sendable {
       ("ltree", "ltree_ops", "btree", .ltree, true), ("ltree", "gist_ltree_ops", "gist", .ltree, true),
       ("vector", "vector_l1_ops", "hnsw", .vector, false),
     ]
-    return zip(UInt32(14_900)..., classes + distances).map { oid, one in
+    let halves: [(String, String, String, SQLType, Bool)] =
+      distances.map { ($0.0, "halfvec" + $0.1.dropFirst("vector".count), $0.2, .halfvec, false) }
+      + [("vector", "halfvec_l1_ops", "hnsw", .halfvec, false)]
+    return zip(UInt32(14_900)..., classes + distances + halves).map { oid, one in
       SystemOperatorClass(
         oid: oid, name: one.1, method: one.2, family: oid, familyName: one.1, type: one.3.oid, keyType: 0,
         isDefault: one.4,

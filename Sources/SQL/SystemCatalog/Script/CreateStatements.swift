@@ -154,6 +154,7 @@ struct CreateStatements: CatalogPart {
     switch type.kind {
     case .enumeration(let labels):
       return head + "ENUM (\(labels.map { Quoting.literal($0.name) }.joined(separator: ", ")))"
+    case .range(let subtype): return head + "RANGE (subtype = \(typeName(subtype)))"
     case .composite(let attributes):
       return head + "(\(attributes.map { "\(Quoting.name($0.name)) \(typeName($0.type))" }.joined(separator: ", ")))"
     case .domain(let domain):

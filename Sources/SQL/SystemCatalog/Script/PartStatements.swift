@@ -105,6 +105,10 @@ struct PartStatements: CatalogPart {
       "REPLICA IDENTITY " + (image.indexes[index].map { "USING INDEX " + Quoting.name($0.name) } ?? "NOTHING")
     case .uncheckedReferences: "DISABLE TRIGGER ALL"
     case .unlogged: "SET UNLOGGED"
+    case .notNullName(let number, let name):
+      image.tables[id]?.definition(ofAttribute: number).map {
+        "ADD CONSTRAINT \(Quoting.name(name)) NOT NULL \(Quoting.name($0.name))"
+      }
     case .viewDefault(let column, let expression):
       image.asTable(id)?.columnNumber(column) == nil
         ? nil : "ALTER \(Quoting.name(column)) SET DEFAULT \(create.sql(RegisteredNames.text(expression, names)))"
@@ -112,7 +116,7 @@ struct PartStatements: CatalogPart {
       "SET \(Quoting.name(name)) TO \(Self.values(value, isList: name == "search_path"))"
     // The definition includes these.
     case .inheritance(.parent), .inheritance(.child), .inheritance(.inheritedColumns), .inheritance(.ownCheck),
-      .unvalidatedCheck, .triggerFiring,
+      .unvalidatedCheck, .triggerFiring, .virtualColumn,
       .locale(.collate), .locale(.collation), .locale(.characterClasses):
       nil
     // The cluster records these by itself.

@@ -129,7 +129,8 @@ struct TableStatements: CatalogPart {
     if column.identity == nil, column.isGenerated || !create.incomplete.contains(table.id),
       let value = value(of: column, table)
     {
-      words.append(column.isGenerated ? "GENERATED ALWAYS AS (\(value)) STORED" : "DEFAULT " + value)
+      let kind = image.isVirtual(column.name, of: table) ? "VIRTUAL" : "STORED"
+      words.append(column.isGenerated ? "GENERATED ALWAYS AS (\(value)) \(kind)" : "DEFAULT " + value)
     }
     return (words + (startsNotNull(column.name, in: table) ? ["NOT NULL"] : [])).joined(separator: " ")
   }

@@ -10,7 +10,9 @@ package enum FunctionTableReader {
   /// The signatures of all tables.
   static func standardFunctions() -> [FunctionSignature] {
     var all = ComparisonOperators.signatures()
-    for (level, tables) in [(0, standardTables), (FunctionSignature.textSearchLevel, laterTables)] {
+    for (level, tables) in [
+      (0, standardTables), (FunctionSignature.textSearchLevel, laterTables), (30, halfVectorTables),
+    ] {
       for (kind, table) in tables {
         for line in table.split(separator: "\n") where !line.hasPrefix("--") {
           all.append(signature(kind, line, featureLevel: level))
@@ -25,7 +27,8 @@ package enum FunctionTableReader {
     let taken = Set(known.filter { $0.argumentTypes.count == 1 }.map { [$0.name, String($0.argumentTypes[0].oid)] })
     return listedCasts().compactMap { cast in
       guard !cast.isBinaryCoercible, !cast.target.isRegistered, cast.target != .regconfig,
-        cast.target != .regdictionary, !cast.target.isArray, cast.target != .oid, cast.target.entry?.typtype != "m",
+        cast.target != .regdictionary, !cast.target.isArray, cast.target != .oid, cast.target != .halfvec,
+        cast.target.entry?.typtype != "m",
         let name = cast.target.entry?.name,
         !taken.contains([name, String(cast.source.oid)])
       else { return nil }
@@ -47,7 +50,9 @@ package enum FunctionTableReader {
 
   /// The entries of the cast table: `source target context implementation`, `=` for binary-coercible.
   private static func listedCasts() -> [CastSignature] {
-    (CastTable.casts + "\n" + MoreTypesTable.casts).split(separator: "\n").filter { !$0.hasPrefix("--") }.map { line in
+    [CastTable.casts, MoreTypesTable.casts, HalfVectorTable.casts].flatMap { $0.split(separator: "\n") }.filter {
+      !$0.hasPrefix("--")
+    }.map { line in
       let words = line.split(separator: " ", maxSplits: 3).map(String.init)
       precondition(words.count == 4, "cast table: \(line)")
       let contexts: [String: CastContext] = ["implicit": .implicit, "assignment": .assignment, "explicit": .explicit]
@@ -81,6 +86,10 @@ package enum FunctionTableReader {
       (.aggregate, MoreTypesTable.aggregates),
       (.infixOperator, MoreTypesTable.operators), (.prefixOperator, MoreTypesTable.prefixOperators),
     ]
+  }
+
+  private static var halfVectorTables: [(FunctionKind, String)] {
+    [(.function, HalfVectorTable.functions), (.infixOperator, HalfVectorTable.operators)]
   }
 
   /// Parses one line of a table.

@@ -3,16 +3,31 @@ package struct RangeForm: TypeForm {
   package let name: String
   /// The type of the bounds.
   package let subtype: SQLType
+  /// Whether bounds can be written in one way only: the lower one inclusive, the upper one exclusive.
+  private let isDiscrete: Bool
+
+  /// The types of which users can define ranges: their stored values sort like the values.
+  package static let userSubtypes: [SQLType] = [
+    .int2, .int4, .int8, .float4, .float8, .date, .time, .timestamp, .timestamptz, .uuid, .bytea,
+  ]
+
+  init(name: String, subtype: SQLType) {
+    (self.name, self.subtype, isDiscrete) = (name, subtype, [SQLType.int4, .int8, .date].contains(subtype))
+  }
+
+  package init(ofUser name: String, subtype: SQLType) {
+    (self.name, self.subtype, isDiscrete) = (name, subtype, false)
+  }
 
   package var typtype: String { "r" }
   package var storedType: SQLType { .bytea }
 
-  /// Whether bounds can be written in one way only: the lower one inclusive, the upper one exclusive.
-  private var isDiscrete: Bool { [SQLType.int4, .int8, .date].contains(subtype) }
-
   /// The range with its bounds in order and in their canonical form.
   /// - Throws: 22000 if the lower one is above the upper one.
   package func range(_ lower: RangeValue.Bound, _ upper: RangeValue.Bound) throws(SQLError) -> RangeValue {
+    if subtype == .float4 || subtype == .float8, [lower.value, upper.value].contains(.float(.nan)) {
+      throw SQLError(.featureNotSupported, "NaN as the bound of a range is not supported")
+    }
     if let first = lower.value, let second = upper.value {
       let order = RangeKey.compare(first, second)
       if order > 0 {

@@ -153,11 +153,15 @@ package struct RangeValue: Sendable, Hashable {
   }
 }
 
-/// Values of ranges as bytes that sort like them: integers of any kind, and numeric.
+/// Values of ranges as bytes that sort like them: integers of any kind, numeric, floats and bytes.
 enum RangeKey {
   static func compare(_ left: StoredValue, _ right: StoredValue) -> Int {
-    if case .text = left { return ValueOrder.compare(left, right, as: .numeric) }
-    return ValueOrder.compare(left, right, as: .int8)
+    switch left {
+    case .text: ValueOrder.compare(left, right, as: .numeric)
+    case .real: ValueOrder.compare(left, right, as: .float8)
+    case .blob: ValueOrder.compare(left, right, as: .bytea)
+    default: ValueOrder.compare(left, right, as: .int8)
+    }
   }
 
   static func encode(_ value: StoredValue) -> [UInt8] {
@@ -166,7 +170,13 @@ enum RangeKey {
       let bits = UInt64(bitPattern: integer) ^ (1 << 63)
       return [9] + BinaryFormat.bigEndian(bits)
     case .text(let text): return encode((try? NumericValue(stored: text)) ?? .notANumber)
-    default: return []
+    case .real(let real):
+      // Adding zero turns -0 into 0.
+      let bits = (real + 0).bitPattern
+      return [8] + BinaryFormat.bigEndian(real < 0 ? ~bits : bits | 1 << 63)
+    // A zero is followed by 1 within the bytes, and by 0 at their end.
+    case .blob(let bytes): return [10] + bytes.flatMap { $0 == 0 ? [0, 1] : [$0] } + [0, 0]
+    case .null: return []
     }
   }
 
@@ -189,11 +199,16 @@ enum RangeKey {
 
   static func decode(_ rest: inout ArraySlice<UInt8>) -> StoredValue? {
     switch rest.popFirst() {
-    case 9:
+    case let rank where rank == 8 || rank == 9:
       guard rest.count >= 8 else { return nil }
       let bits = rest.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
       rest = rest.dropFirst(8)
-      return .integer(Int64(bitPattern: bits ^ (1 << 63)))
+      if rank == 9 { return .integer(Int64(bitPattern: bits ^ (1 << 63))) }
+      return .real(Double(bitPattern: bits >> 63 == 1 ? bits ^ (1 << 63) : ~bits))
+    case 10:
+      var bytes: [UInt8] = []
+      while let byte = rest.popFirst(), byte != 0 || rest.popFirst() == 1 { bytes.append(byte) }
+      return .blob(bytes)
     case 0: return .text("-Infinity")
     case 2: return .text("0")
     case 4: return .text("Infinity")

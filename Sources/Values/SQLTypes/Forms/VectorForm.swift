@@ -1,5 +1,8 @@
-/// pgvector's `vector`, stored as its floats in little-endian order.
+/// pgvector's `vector` and `halfvec`, stored as floats of four bytes in little-endian order.
 package struct VectorForm: TypeForm {
+  /// Whether the floats are rounded to half precision.
+  let isHalf: Bool
+
   package var storedType: SQLType { .bytea }
   package var maximumModifier: Int? { Self.maximumCount }
   private static let maximumCount = 16_000
@@ -20,19 +23,28 @@ package struct VectorForm: TypeForm {
     return .blob(floats.map { $0 + 0 }.withUnsafeBytes { Array($0) })
   }
 
+  /// The floats as a `halfvec`.
+  package static func halved(_ floats: [Float]) throws(SQLError) -> StoredValue {
+    if let large = floats.first(where: { $0.isFinite && Float16($0).isInfinite }) {
+      throw SQLError(.numericValueOutOfRange, "\"\(FloatText.text(large))\" is out of range for type halfvec")
+    }
+    return try stored(floats.map { Float(Float16($0)) })
+  }
+
   package func parse(_ text: String, _ context: ConversionContext) throws(SQLError) -> StoredValue {
     let invalid = SQLError(
-      .invalidTextRepresentation, "invalid input syntax for type vector: \"\(text)\"", hint: "Write [1,2,3].")
+      .invalidTextRepresentation, "invalid input syntax for type \(isHalf ? "halfvec" : "vector"): \"\(text)\"",
+      hint: "Write [1,2,3].")
     let trimmed = trimSpaces(text).utf8
     guard trimmed.first == UInt8(ascii: "["), trimmed.last == UInt8(ascii: "]") else { throw invalid }
     let inner = trimmed.dropFirst().dropLast()
     let parts =
       inner.allSatisfy(isSpace) ? [] : inner.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
-    return try Self.stored(
-      parts.map { (part) throws(SQLError) in
-        guard let number = Float(Substring(part)) ?? Float(trimSpaces(String(Substring(part)))) else { throw invalid }
-        return number
-      })
+    let floats = try parts.map { (part) throws(SQLError) -> Float in
+      guard let number = Float(Substring(part)) ?? Float(trimSpaces(String(Substring(part)))) else { throw invalid }
+      return number
+    }
+    return try isHalf ? Self.halved(floats) : Self.stored(floats)
   }
 
   package func text(_ value: StoredValue, _ context: ConversionContext) -> String {
@@ -42,15 +54,22 @@ package struct VectorForm: TypeForm {
   /// The number of dimensions and a zero, in two bytes each; then the floats.
   package func encode(_ value: StoredValue, _ context: ConversionContext) -> [UInt8] {
     let floats = Self.floats(value.blobValue ?? [])
-    return BinaryFormat.bigEndian(UInt32(floats.count) << 16) + floats.flatMap { BinaryFormat.bigEndian($0.bitPattern) }
+    return BinaryFormat.bigEndian(UInt32(floats.count) << 16)
+      + floats.flatMap {
+        isHalf ? BinaryFormat.bigEndian(Float16($0).bitPattern) : BinaryFormat.bigEndian($0.bitPattern)
+      }
   }
 
   package func decode(_ bytes: [UInt8], _ context: ConversionContext) throws(SQLError) -> StoredValue {
     var fields = BinaryFields(rest: bytes[...])
-    guard try fields.word() == (bytes.count / 4 - 1) << 16, bytes.count % 4 == 0 else { throw BinaryFormat.invalid }
+    let width = isHalf ? 2 : 4
+    guard try fields.word() == ((bytes.count - 4) / width) << 16, bytes.count % width == 0 else {
+      throw BinaryFormat.invalid
+    }
     return try Self.stored(
-      (1..<bytes.count / 4).map { (_) throws(SQLError) in
-        Float(bitPattern: UInt32(truncatingIfNeeded: try fields.word()))
+      stride(from: 4, to: bytes.count, by: width).map { start in
+        let bits = bytes[start..<start + width].reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
+        return isHalf ? Float(Float16(bitPattern: UInt16(bits))) : Float(bitPattern: bits)
       })
   }
 

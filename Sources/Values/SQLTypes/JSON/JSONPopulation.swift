@@ -18,7 +18,8 @@ package enum JSONPopulation {
     return .text(RecordText.text(texts))
   }
 
-  private static func value(
+  /// - Parameter key: the member that has the document, for errors.
+  package static func value(
     _ document: JSONDocument, _ type: SQLType, base: StoredValue, key: String, _ context: ConversionContext
   ) throws(SQLError) -> StoredValue {
     guard let text = document.unquotedText else { return .null }

@@ -14,11 +14,16 @@ package final class JSONPathSearch {
   private let path: JSONPath
   private let variables: JSONValue
   private let zoned: ConversionContext?
+  private let moments: [String?]
   private var steps = 0
+  /// The name of the first item's type, if that is a date or a time.
+  package private(set) var momentType: String?
 
-  /// - Parameter zoned: lets times with and without zone be compared.
-  package init(_ path: JSONPath, variables: JSONValue, zoned: ConversionContext?) {
-    (self.path, self.variables, self.zoned) = (path, variables, zoned)
+  /// - Parameters:
+  ///   - zoned: lets times with and without zone be compared.
+  ///   - moments: the variables whose strings are dates or times.
+  package init(_ path: JSONPath, variables: JSONValue, moments: [String?] = [], zoned: ConversionContext?) {
+    (self.path, self.variables, self.moments, self.zoned) = (path, variables, moments, zoned)
   }
 
   /// The items up to the first error that `silent` may hide.
@@ -26,6 +31,7 @@ package final class JSONPathSearch {
     guard case .object = variables else { throw SQLError(.invalidParameterValue, "\"vars\" argument is not an object") }
     do {
       let (items, error) = try attempt(path.root, ["$": Item(value: document)])
+      momentType = items.first?.moment?.typeName
       return (items.map(\.value), error)
     } catch { throw error as? SQLError ?? SQLError(.internalError, "\(error)") }
   }
@@ -75,7 +81,8 @@ package final class JSONPathSearch {
       guard let value = variables.member(name) else {
         throw SQLError(.undefinedObject, "could not find jsonpath variable \"\(name)\"")
       }
-      try emit(Item(value: value))
+      let text = moments.contains(name) ? value.unquotedText : nil
+      try emit(Item(value: value, moment: text.map { try JSONPathMoment($0, template: nil) }))
     case .step(let base, let step):
       let (items, error) = try attempt(base, symbols)
       for item in items {

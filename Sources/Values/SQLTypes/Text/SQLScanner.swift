@@ -45,7 +45,7 @@ package struct SQLScanner {
   package func matches(_ token: Token, _ lowercase: StaticString) -> Bool {
     guard token.kind == .word, token.end - token.start == lowercase.utf8CodeUnitCount else { return false }
     for offset in 0..<lowercase.utf8CodeUnitCount
-    where bytes[token.start + offset] | 0x20 != lowercase.utf8Start[offset] { return false }
+    where bytes[token.start + offset] | 0x20 != lowercase.utf8Start[offset] | 0x20 { return false }
     return true
   }
 

@@ -48,8 +48,17 @@ package struct TextCollation: Sendable, Hashable {
 
   /// ICU's locale; nil if it orders by code point.
   package var locale: String? {
+    if hasOptions {
+      let (options, place) = Int(oid - Self.firstOptionsOID).quotientAndRemainder(dividingBy: Self.optionsStride)
+      return place < Self.locales.count ? Self.locales[place] + "-u-" + Self.options[options] : nil
+    }
     let place = Int(oid) - Int(Self.firstLocaleOID)
     return Self.locales.indices.contains(place) ? Self.locales[place] : nil
+  }
+
+  /// Whether it orders numbers by their value, or says which letter case comes first. Since feature level 30.
+  package var hasOptions: Bool {
+    (0..<Self.options.count * Self.optionsStride).contains(Int(oid) - Int(Self.firstOptionsOID))
   }
 
   /// What new columns get in place of a `_ci` collation that ignores trailing blanks. It pads the shorter text with blanks, so `a\t`
@@ -134,7 +143,18 @@ package struct TextCollation: Sendable, Hashable {
     ]
   ) { $0[firstLocaleOID + UInt16($1.offset)] = $1.element + "-x-icu" }
   .merging(WeightedText.names.enumerated().map { (firstWeightedOID + UInt16($0), $1) }) { $1 }
-  .merging(revisedNames) { $1 }
+  .merging(revisedNames) { $1 }.merging(namesWithOptions) { $1 }
+
+  /// ICU's keywords, as in a language tag. Their places give the oids: add new ones at the end.
+  private static let options = ["kn", "kf-upper", "kf-lower", "kf-upper-kn", "kf-lower-kn"]
+  private static let firstOptionsOID: UInt16 = 4000
+  private static let optionsStride = 400
+
+  private static let namesWithOptions: [(UInt16, String)] = options.enumerated().flatMap { number, option in
+    locales.enumerated().map { place, locale in
+      (firstOptionsOID + UInt16(number * optionsStride + place), "\(locale)-u-\(option)-x-icu")
+    }
+  }
 
   private static let revisedNames = WeightedText.names.indices.filter(WeightedText.hasRevision).map {
     (firstWeightedOID + revisionOffset + UInt16($0), WeightedText.names[$0] + "_pad")

@@ -52,6 +52,30 @@ struct SCRAMTests {
     #expect(answer?.count == 46)
   }
 
+  @Test("Channel binding notices another certificate, and an offer that somebody has removed")
+  func bindsChannel() throws {
+    func bound() -> SCRAMExchange {
+      SCRAMExchange(
+        verifier: nil, user: "user", serverNonce: [7, 7, 7], mockSecret: [1], cryptography: .openSSL,
+        certificateHash: [1, 2])
+    }
+    func finish(seeing hash: [UInt8]) throws {
+      var exchange = bound()
+      let isOffered = exchange.choose("SCRAM-SHA-256-PLUS")
+      #expect(isOffered)
+      let header = "p=tls-server-end-point,,"
+      _ = try exchange.receiveFirst(Array("\(header)n=,r=abc".utf8))
+      let proof = Base64.encode([UInt8](repeating: 0, count: 32))
+      _ = try exchange.receiveFinal(Array("c=\(Base64.encode(Array(header.utf8) + hash)),r=abcBwcH,p=\(proof)".utf8))
+    }
+    try finish(seeing: [1, 2])
+    let error = #expect(throws: SQLError.self) { try finish(seeing: [1, 3]) }
+    #expect(error?.message == "SCRAM channel binding check failed")
+    var misled = bound()
+    #expect(throws: SQLError.self) { try misled.receiveFirst(Array("y,,n=,r=abc".utf8)) }
+    #expect(exchange(nil).mechanisms == ["SCRAM-SHA-256"])
+  }
+
   @Test("A role that does not exist has the same salt at every attempt")
   func mocks() throws {
     var first = exchange(nil)

@@ -105,10 +105,14 @@ struct SessionStartTests {
     old.sendStartup(version: 131_072)
     #expect(
       await old.readToReady() == [
-        "E FATAL 0A000: unsupported frontend protocol 2.0: server supports 3.0 to 3.0"
+        "E FATAL 0A000: unsupported frontend protocol 2.0: server supports 3.0 to 3.2"
       ])
+    let current = try await TestClient(port: listener.port)
+    current.sendStartup(version: 196_610)
+    #expect(await current.next()?.tag == "R")
+    current.close()
     let new = try await TestClient(port: listener.port)
-    new.sendStartup(version: 196_610)
+    new.sendStartup(version: 196_611)
     #expect(await new.next()?.tag == "v")
     #expect(await new.next()?.tag == "R")
     new.close()

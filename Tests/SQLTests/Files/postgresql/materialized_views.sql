@@ -47,8 +47,8 @@ ROLLBACK;
 --> ROLLBACK
 ALTER MATERIALIZED VIEW totals RENAME TO sums;
 --> ALTER MATERIALIZED VIEW
--- differs: not supported
---< ERROR 0A000: ALTER MATVIEW … RENAME is not supported
+ALTER MATERIALIZED VIEW sums RENAME TO totals;
+--> ALTER MATERIALIZED VIEW
 SELECT * FROM totals;
 --> [shop text | total int8]
 --> a | 6

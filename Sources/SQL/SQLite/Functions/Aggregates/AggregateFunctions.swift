@@ -54,39 +54,50 @@ enum AggregateFunctions {
     return list
   }
 
-  private static let collections: [AggregateFunction] = [
-    AggregateFunction("pg_string_agg", 2) { _ in StringAggregate() },
-    AggregateFunction("pg_string_agg_bytea", 2) { _ in BytesAggregate() },
-    AggregateFunction("pg_array_agg", 2) { context in
-      ElementList(context) { [elements = context.elements] arguments, _ throws(SQLError) in
-        TypeOutput.text(arguments[1], as: arguments.type(0), context: elements)
-      } finish: {
-        .text(ArrayText.text($0))
+  private static let collections: [AggregateFunction] =
+    [
+      AggregateFunction("pg_string_agg", 2) { _ in StringAggregate() },
+      AggregateFunction("pg_string_agg_bytea", 2) { _ in BytesAggregate() },
+      AggregateFunction("pg_array_agg", 2) { context in
+        ElementList(context) { [elements = context.elements] arguments, _ throws(SQLError) in
+          TypeOutput.text(arguments[1], as: arguments.type(0), context: elements)
+        } finish: {
+          .text(ArrayText.text($0))
+        }
+      },
+      AggregateFunction("pg_array_agg_array", 2) { context in ArrayList() },
+    ] + [false, true].flatMap(json)
+
+  /// - Parameter isStrict: whether they leave out NULLs.
+  private static func json(isStrict: Bool) -> [AggregateFunction] {
+    let suffix = isStrict ? "_strict" : ""
+    let objects = [("json", false), ("json", true), ("jsonb", false), ("jsonb", true)].map { type, isUnique in
+      AggregateFunction("pg_\(type)_object_agg\(isUnique ? "_unique" : "")\(suffix)", 4) { context in
+        ObjectAggregate(context, isBinary: type == "jsonb", isStrict: isStrict, isUnique: isUnique)
       }
-    },
-    AggregateFunction("pg_array_agg_array", 2) { context in ArrayList() },
-    AggregateFunction("pg_jsonb_agg", 2) { context in
+    }
+    let binary = AggregateFunction("pg_jsonb_agg" + suffix, 2) { context in
       ElementList(context) { arguments, context throws(SQLError) in
         try JSONConversion.value(arguments[1], arguments.type(0), context.conversion).text
       } finish: {
-        .text("[" + $0.map { $0 ?? "null" }.joined(separator: ", ") + "]")
+        .text("[" + $0.compactMap { $0 ?? (isStrict ? nil : "null") }.joined(separator: ", ") + "]")
       }
-    },
-    jsonList("pg_json_agg") { $0.isArray || $0.composite != nil },
-    AggregateFunction("pg_jsonb_object_agg", 4) { context in ObjectAggregate(context, isBinary: true) },
-    AggregateFunction("pg_json_object_agg", 4) { context in ObjectAggregate(context, isBinary: false) },
-  ]
+    }
+    return objects + [
+      binary, jsonList("pg_json_agg" + suffix, isStrict: isStrict) { $0.isArray || $0.composite != nil },
+    ]
+  }
 
   /// `json_agg`, which puts arrays and rows on separate lines.
   private static func jsonList(
-    _ name: String, breaksLines: @escaping @Sendable (SQLType) -> Bool
+    _ name: String, isStrict: Bool = false, breaksLines: @escaping @Sendable (SQLType) -> Bool
   ) -> AggregateFunction {
     AggregateFunction(name, 2) { context in
       ElementList(context) { arguments, context throws(SQLError) in
         try (breaksLines(arguments.type(0)) ? "\n " : "")
           + JSONConversion.jsonText(arguments[1], arguments.type(0), context.conversion)
       } finish: { elements in
-        let text = elements.map { $0 ?? "null" }.joined(separator: ", ")
+        let text = elements.compactMap { $0 ?? (isStrict ? nil : "null") }.joined(separator: ", ")
         return .text("[" + (text.hasPrefix("\n ") ? String(text.dropFirst(2)) : text) + "]")
       }
     }

@@ -79,12 +79,14 @@ final class ObjectAggregate: AggregateState {
   let keepsRows = true
   private let context: SessionContext
   private let isBinary: Bool
-  private var members: [(key: String, value: String)] = []
+  private let isStrict: Bool
+  private let isUnique: Bool
+  /// A value is nil if its member is left out.
+  private var members: [(key: String, value: String?)] = []
   private var head = 0
 
-  init(_ context: SessionContext, isBinary: Bool) {
-    self.context = context
-    self.isBinary = isBinary
+  init(_ context: SessionContext, isBinary: Bool, isStrict: Bool, isUnique: Bool) {
+    (self.context, self.isBinary, self.isStrict, self.isUnique) = (context, isBinary, isStrict, isUnique)
   }
 
   func step(_ arguments: SQLiteArguments) throws(SQLError) {
@@ -94,14 +96,18 @@ final class ObjectAggregate: AggregateState {
       isBinary
       ? try JSONConversion.value(arguments[3], arguments.type(2), context.conversion).text
       : try JSONConversion.jsonText(arguments[3], arguments.type(2), context.conversion)
-    members.append((key, value))
+    members.append((key, isStrict && arguments.isNull(3) ? nil : value))
   }
 
   func inverse(_ arguments: SQLiteArguments) { head += 1 }
 
   func value() throws(SQLError) -> StoredValue {
     guard head < members.count else { return .null }
-    let rest = members[head...]
+    var keys = Set<[UInt8]>()
+    if isUnique, let repeated = members[head...].first(where: { !keys.insert(Array($0.key.utf8)).inserted }) {
+      throw SQLJSONFunctions.duplicateKey(repeated.key)
+    }
+    let rest = members[head...].compactMap { key, value in value.map { (key: key, value: $0) } }
     if !isBinary {
       return .text("{ " + rest.map { "\(JSONValue.quoted($0.key)) : \($0.value)" }.joined(separator: ", ") + " }")
     }

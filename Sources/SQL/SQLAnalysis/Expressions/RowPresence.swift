@@ -1,27 +1,51 @@
 import SQLTypes
 
-// Tells a row of NULLs from the row that an outer join has not found.
-extension ExpressionAnalyzer {
+/// Tells a row of NULLs from the row that an outer join has not found.
+package struct RowPresence: AnalyzerPart {
+  package let analyzer: Analyzer
+  package init(analyzer: Analyzer) { self.analyzer = analyzer }
+
   private static let markColumn = "_kunlog_present"
 
   /// Values that are all NULL only if the item's row is missing. Empty if its own columns show that.
-  func presenceMarks(of item: Scope.Item) -> [TypedExpression] {
+  func marks(of item: Scope.Item) -> [TypedExpression] {
     let fields = item.columns.map(\.expression)
     for case .call(let call) in item.joinCondition?.conjuncts ?? []
     where call.signature.name == "=" && call.signature.isStrict {
       if call.arguments.contains(where: { fields.contains($0.unwrapped) }) { return [] }
     }
-    return Set(fields.flatMap(\.relations)).sorted().flatMap(presenceMarks(ofRelation:))
+    return Set(fields.flatMap(\.relations)).sorted().flatMap(marks(ofRelation:))
   }
 
-  private func presenceMarks(ofRelation id: Int) -> [TypedExpression] {
+  /// Whether an outer join has found no row of these relations.
+  package func isMissing(_ relations: [Int]) throws(SQLError) -> TypedExpression {
+    var all: [TypedExpression] = []
+    for id in relations {
+      if case .virtual = analyzer.rangeTable[id].source {
+        throw unsupported("NOT MATCHED BY SOURCE with such a source")
+      }
+      let columns = analyzer.rangeTable[id].columns.enumerated().map {
+        TypedExpression.column(relation: id, index: $0, $1.type)
+      }
+      if case .table(let table) = analyzer.rangeTable[id].source,
+        let column = table.columns.firstIndex(where: \.isNotNull)
+      {
+        all.append(columns[column])
+      } else {
+        all += columns + marks(ofRelation: id)
+      }
+    }
+    return typing.conjunction(all.map { .isNull($0, isNegated: false) })
+  }
+
+  private func marks(ofRelation id: Int) -> [TypedExpression] {
     let entry = analyzer.rangeTable[id]
     func columns(of relation: Int) -> [TypedExpression] {
       entry.columns.enumerated().map { .column(relation: relation, index: $0, $1.type) }
     }
     if entry.columns.last?.name == Self.markColumn || analyzer.origins[id].isUnion { return columns(of: id).suffix(1) }
     switch entry.source {
-    case .table(let table): return table.columns.contains(where: \.isNotNull) ? [] : key(of: id, table)
+    case .table(let table): return table.columns.contains(where: \.isNotNull) ? [] : expressions.key(of: id, table)
     case .subquery(let query):
       guard case .select(let select) = query.body else { fallthrough }
       return hasNotNullTarget(select) ? [] : [addMark(to: id, query, select)]

@@ -1,12 +1,16 @@
+import EventLoop
 import Execution
 import Metadata
 import SQLPlanner
 import SQLTree
 import SQLTypes
 
-extension DefinitionCommands {
-  /// ALTER ROLE, ALTER DATABASE and ALTER SYSTEM.
-  func storeSetting(_ statement: Statement, role: String?, database: String?) async throws(SQLError) {
+/// SET and RESET in ALTER ROLE, ALTER DATABASE and ALTER SYSTEM.
+@LoopActor
+struct StoredSettingCommands {
+  let session: ComputeSession
+
+  func run(_ statement: Statement, role: String?, database: String?) async throws(SQLError) {
     var id = WellKnown.catalogSchema
     if case .set(let name, _, _) = statement, role != nil || database != nil {
       try session.settingCommands.checkIsOfSessions(name)
