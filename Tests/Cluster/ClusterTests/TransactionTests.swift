@@ -29,6 +29,9 @@ extension SecondLane {
       let idle = try cluster.psql(
         "SET idle_in_transaction_session_timeout = 200; BEGIN; UPDATE a SET v = 1;\n\\! sleep 1\nCOMMIT")
       #expect(idle.errors.contains("terminating connection due to idle-in-transaction timeout"))
+      let long = try cluster.psql(
+        "SET transaction_timeout = '1s'; BEGIN; UPDATE a SET v = 2; SELECT pg_sleep(30); COMMIT")
+      #expect(long.errors.contains("terminating connection due to transaction timeout"))
       #expect(try cluster.query("SELECT a.v, b.v FROM a, b") == "90|110")
       let output = try Program.script("transactions", "\(cluster.ports.postgres)")
       #expect(
