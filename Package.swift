@@ -758,7 +758,7 @@ let package = Package(
       .executableTarget(
         name: "kunlog",
         dependencies: [
-          "AuditFiles", "LocalSQL",
+          "AuditFiles", "LocalSQL", "SessionCore", "Settings",
           "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "Definitions",
           "EventLoop", "Imports", "Passwords",
           "Metadata", "MetadataAudit",

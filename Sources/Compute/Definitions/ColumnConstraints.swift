@@ -31,11 +31,15 @@ struct ColumnConstraints {
       .notNullName(attribute: table.attributeNumber(ofColumn: number), name))
   }
 
+  /// Whether a check, a foreign key or an index's constraint has this name.
+  func hasOtherConstraint(_ name: String) -> Bool {
+    table.checks.contains { $0.name == name } || table.foreignKeys.contains { $0.name == name }
+      || image.indexes(of: table.id).contains { $0.isConstraint && $0.name == name }
+  }
+
   /// The column whose NOT NULL constraint has this name. Before version 18, clients know only the names that they have given.
   func column(constrainedBy name: String, _ version: PostgreSQLVersion) -> String? {
-    guard !table.checks.contains(where: { $0.name == name }), !table.foreignKeys.contains(where: { $0.name == name }),
-      !image.indexes(of: table.id).contains(where: { $0.name == name })
-    else { return nil }
+    guard !hasOtherConstraint(name) else { return nil }
     return table.columns.first {
       guard $0.isNotNull, case (name, let isGiven) = image.notNullName($0.name, of: table) else { return false }
       return isGiven || version >= .v18
@@ -48,6 +52,13 @@ struct ColumnConstraints {
     for action in actions {
       switch action {
       case .addConstraint(let constraint):
+        // A generated name gives way: see `Image.notNullName`.
+        if let name = constraint.name, let owner = column(constrainedBy: name, .v15),
+          constraint.kind != .notNullColumn(owner),
+          !actions.contains(where: { if case .dropConstraint(name, _, _) = $0 { true } else { false } })
+        {
+          throw SQLError(.duplicateObject, "constraint \"\(name)\" for relation \"\(table.name)\" already exists")
+        }
         guard case .notNullColumn(let column) = constraint.kind else { break }
         try constraint.checkIsInherited()
         translated.append(.setNotNull(column, true))

@@ -33,11 +33,12 @@ extension DefinitionCommands {
     case .constraint(let name, let constraint):
       let table = try session.catalog.table(name, text: text)
       try session.catalog.checkOwner(of: .table(table))
-      guard
-        table.checks.contains(where: { $0.name == constraint })
-          || table.foreignKeys.contains(where: { $0.name == constraint })
-          || session.image.indexes(of: table.id).contains(where: { $0.isConstraint && $0.name == constraint })
-      else {
+      let constraints = ColumnConstraints(table: table, image: session.image)
+      if constraints.column(constrainedBy: constraint, session.state.settings.version) != nil {
+        throw SQLError(
+          .featureNotSupported, "a comment on a NOT NULL constraint is not supported", hint: "Comment on its column.")
+      }
+      guard constraints.hasOtherConstraint(constraint) else {
         throw SQLError(
           .undefinedObject, "constraint \"\(constraint)\" for table \"\(table.name)\" does not exist")
       }

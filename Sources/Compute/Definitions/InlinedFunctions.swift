@@ -167,7 +167,10 @@ struct InlinedFunctions {
     let planner = session.state.alterationPlanner(session.image).forStoredText
     let isOlder = planner.keepingFunctions(of: index, on: table).formerGeneration != nil
     func translated(_ old: IndexExpression?, _ place: Planner.IndexPlace) throws(SQLError) -> IndexExpression? {
-      guard var value = old, !value.isComputed, isOlder || mayCall(value.expression) else { return old }
+      // A call of text search with a column as its configuration has the mappings that existed then.
+      guard var value = old, !value.isComputed, isOlder || mayCall(value.expression) || value.type == .tsvector else {
+        return old
+      }
       do {
         value.storageExpression = try planner.indexExpression(
           StoredExpression(value.expression).tree(), place, of: table, replacing: value

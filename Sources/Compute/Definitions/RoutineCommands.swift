@@ -6,7 +6,7 @@ import SQLRoutines
 import SQLTree
 import SQLTypes
 
-/// CREATE, ALTER, DROP and COMMENT for functions, procedures, aggregates, operators, casts and collations.
+/// CREATE, ALTER, DROP and COMMENT for functions, procedures, aggregates, operators, casts, collations and text search configurations.
 @LoopActor
 struct RoutineCommands {
   let session: ComputeSession
@@ -26,6 +26,10 @@ struct RoutineCommands {
       } else {
         try await InlinedFunctions(session: session).append(.function(.alter(function)), changesBody: false)
       }
+    case .alterMapping(let reference, let change):
+      try await session.catalogWriter.append(deriving: { () throws(SQLError) in
+        [.function(.alter(try SearchCommands(session: session).changed(owned(reference), by: change)))]
+      })
     case .comment(let reference, let text):
       try await session.append([.setComment(Comment(objectID: owned(reference).id, subject: .object, text: text))])
     case .drop(let references, let ifExists, let isCascade):
@@ -61,7 +65,7 @@ struct RoutineCommands {
 
   private func owned(_ reference: RoutineStatement.Reference) throws(SQLError) -> FunctionDefinition {
     let function = try planner.routine(reference)
-    try session.catalog.checkOwner(function.ownerID, reference.kind, function.name)
+    try session.catalog.checkOwner(function.ownerID, reference.kind, function.shownName)
     return function
   }
 
@@ -70,7 +74,9 @@ struct RoutineCommands {
       schema: definition.reference.name.dropLast().last, name: definition.reference.name.last ?? "")
     let schema = try await session.temporaryObjects.creationSchema(name, isTemporary: false)
     var function = FunctionDefinition(
-      id: ObjectID(rawValue: 0), schemaID: schema.id, name: name.name, ownerID: session.roleID, arguments: [],
+      id: ObjectID(rawValue: 0), schemaID: schema.id,
+      name: FunctionDefinition.prefix(of: definition.reference.kind) + name.name, ownerID: session.roleID,
+      arguments: [],
       result: nil,
       returnsSet: definition.returnsSet, body: definition.standardBody ?? "")
     function.traits = ["kind": definition.reference.kind]
@@ -81,8 +87,8 @@ struct RoutineCommands {
     switch function.kind {
     case "aggregate": try planner.define(aggregate: &function, definition, text: text)
     case "operator": try planner.define(operator: &function, definition)
+    case FunctionDefinition.searchKind: try SearchCommands(session: session).define(&function, definition.options)
     case "collation":
-      function.name = FunctionDefinition.collationPrefix + name.name
       guard session.image.functionNames[function.key] == nil else {
         let message = "collation \"\(name.name)\" already exists"
         guard definition.options.contains(where: { $0.name == "if not exists" }) else {
@@ -181,7 +187,7 @@ struct RoutineCommands {
       case "volatility": function.volatility = .init(rawValue: value) ?? .volatile
       case "strict": function.isStrict = value == "true"
       case "security": function.traits[option.name] = value == "true" ? "definer" : nil
-      case "name": function.name = (function.collation == nil ? "" : FunctionDefinition.collationPrefix) + value
+      case "name": function.name = FunctionDefinition.prefix(of: function.kind) + value
       case "schema":
         function.schemaID = try session.catalog.allowedSchema(RelationName(schema: value, name: function.name)).id
       case "owner": function.ownerID = try session.definitions.owner(value)

@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -58,10 +59,12 @@ extension TypeCommands {
     try await session.append([.type(.dropExtensions(ids, isCascade: statement.isCascade))])
   }
 
-  /// Columns of the extension's type would lose it.
+  /// Columns would lose the extension's type, and configurations its dictionary.
   private func checkIsUnused(_ installed: ExtensionDefinition) throws(SQLError) {
-
-    var users: [String] = []
+    var users = session.state.planner().names.searchConfigurations.filter {
+      installed.name == "unaccent"
+        && $0.searchConfiguration?.dictionaries.values.joined().contains(SearchLanguage.unaccentOID) == true
+    }.map { "\($0.name) depends on text search dictionary unaccent" }
     for table in session.image.tables.values.sorted(by: { $0.id < $1.id })
     where session.image.schemas[table.schemaID] != nil {
       for column in table.columns where column.type.extensionName == installed.name {
@@ -72,7 +75,7 @@ extension TypeCommands {
       throw SQLError(
         .dependentObjectsStillExist,
         "cannot drop extension \(installed.name) because other objects depend on it",
-        detail: users.joined(separator: "\n"), hint: "Drop these columns first.")
+        detail: users.joined(separator: "\n"), hint: "Drop them first.")
     }
   }
 }

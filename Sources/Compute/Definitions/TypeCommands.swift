@@ -42,9 +42,8 @@ struct TypeCommands {
     case .createDomain(let name, let declaration): try await createDomain(name, declaration, text: text)
     case .alterDomain(let name, let change): try await alterDomain(name, change, text: text)
     case .createComposite(let name, let columns): try await createComposite(name, columns, text: text)
-    case .createRange(let name, let subtype):
-      try session.requireLevel(FeatureLevel.postgreSQL18, for: "a range type")
-      try await create(name, .range(subtype: session.state.planner().resolve(subtype, text: text).base))
+    case .createRange(let name, let subtype, let multirange):
+      try await createRange(name, of: session.state.planner().resolve(subtype, text: text).base, multirange: multirange)
     case .alterAttributes(let name, let changes): try await alterAttributes(name, changes, text: text)
     }
   }
@@ -54,6 +53,22 @@ struct TypeCommands {
     var type = TypeDefinition(schemaID: schema.id, name: name.name, ownerID: session.roleID, kind: kind)
     if case .composite = kind { type.comparesByValue = session.image.featureLevel >= FeatureLevel.exactValues }
     try await session.append([.type(.create(type))])
+  }
+
+  private func createRange(_ name: RelationName, of subtype: SQLType, multirange: RelationName?) async throws(SQLError)
+  {
+    try session.requireLevel(FeatureLevel.postgreSQL18, for: "a range type")
+    let derived =
+      name.name.contains("range")
+      ? name.name.replacing("range", with: "multirange", maxReplacements: 1) : name.name + "_multirange"
+    try await session.atomically { () throws(SQLError) in
+      try await create(name, .range(subtype: subtype))
+      let schema = try session.catalog.allowedSchema(name)
+      guard let range = session.image.type(named: name.name, in: schema.id) else { return }
+      try await create(
+        multirange ?? RelationName(schema: schema.name, name: CharacterLength.name(derived)),
+        .multirange(of: SQLType(oid: range.id.rawValue)))
+    }
   }
 
   // MARK: Finding
@@ -227,8 +242,4 @@ struct TypeCommands {
       try await alteration.record()
     }
   }
-}
-
-extension TypeDefinition {
-  fileprivate var isRange: Bool { if case .range = kind { true } else { false } }
 }

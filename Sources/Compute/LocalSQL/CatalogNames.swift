@@ -50,6 +50,9 @@ package struct CatalogNames: Sendable {
       let name = try RelationNames.parts(text).last ?? ""
       if let role = image.role(named: name) { return role.id.rawValue }
       throw SQLError.missingRole(name)
+    case SQLType.regconfig.oid:
+      if let own = names.searchConfiguration(named: text) { return own.id.rawValue }
+      return try ConversionContext.noObject(type, text)
     case SQLType.regtype.oid:
       if let type = names.userType(named: text) { return type.oid }
       return try ConversionContext.noObject(type, text)
@@ -83,6 +86,7 @@ package struct CatalogNames: Sendable {
       return image.schemas[id].map { TextFunctions.quoteIdentifier($0.name) }
         ?? CatalogOID.schemas.first { $0.value == oid }?.key
     case SQLType.regrole.oid: return image.role(id).map { TextFunctions.quoteIdentifier($0.name) }
+    case SQLType.regconfig.oid, SQLType.regdictionary.oid: return names.registeredName(oid, as: type)
     case SQLType.regtype.oid where oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension:
       return names.userTypeName(oid) ?? name(.regclass, oid)
     default: return ConversionContext.typeName(type, oid)

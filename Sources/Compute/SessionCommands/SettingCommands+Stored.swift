@@ -1,4 +1,5 @@
 import Metadata
+import SQLPlanner
 import SQLTree
 import SQLTypes
 import Settings
@@ -11,7 +12,8 @@ extension SettingCommands {
   )] {
     let changes: [(name: String, value: String?)] =
       switch statement {
-      case .set(let name, let values, _): [(name, values.isEmpty ? nil : try text(values, name))]
+      case .set(let name, let values, _):
+        [(name, values.isEmpty ? nil : try qualified(text(values, name), of: name, mayBeMissing: true))]
       case .reset(let name): [(name, nil)]
       case .resetAll:
         known.map { ($0, nil) }
@@ -28,9 +30,25 @@ extension SettingCommands {
     return changes.map { ($0.lowercased(), $1) }
   }
 
+  /// The value of a setting, with the schema of a user's text search configuration.
+  ///
+  /// - Parameter mayBeMissing: a dump stores the setting before it creates the configuration.
+  func qualified(_ value: String, of name: String, mayBeMissing: Bool = false) throws(SQLError) -> String {
+    guard name.lowercased() == SearchSettings.defaults[0].name else { return value }
+    let names = session.planner().names
+    if let own = names.searchConfiguration(named: value) { return names.qualifiedName(of: own) }
+    guard !mayBeMissing else { return value }
+    guard let language = try? SearchLanguage.named(value) else {
+      throw SQLError(
+        .invalidParameterValue, "invalid value for parameter \"\(name)\": \"\(value)\"",
+        hint: "pg_ts_config lists them.")
+    }
+    return language.name
+  }
+
   /// Throws for a setting that only has an effect on the whole cluster.
   package func checkIsOfSessions(_ name: String) throws(SQLError) {
-    guard name.lowercased() == ReplicationSlot.limitName else { return }
+    guard [ReplicationSlot.limitName, ICUVersions.settingName].contains(name.lowercased()) else { return }
     throw SQLError(
       .cantChangeRuntimeParameter, "parameter \"\(name)\" cannot be changed now", hint: "Use ALTER SYSTEM.")
   }

@@ -80,7 +80,8 @@ package struct SettingCommands {
     let isInTransaction = session.transaction != nil
     let reported: String
     if let value {
-      reported = try session.settings.set(name, to: value, isLocal: isLocal, isInTransaction: isInTransaction)
+      reported = try session.settings.set(
+        name, to: qualified(value, of: name), isLocal: isLocal, isInTransaction: isInTransaction)
     } else {
       reported = try session.settings.reset(name, isLocal: isLocal, isInTransaction: isInTransaction)
     }

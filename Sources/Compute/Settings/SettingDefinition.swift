@@ -85,6 +85,8 @@ package struct SettingDefinition: Sendable {
       let words = (AuditRules.Class.allCases.map(\.rawValue) + ["all", "none"]).joined(separator: ", ")
       throw invalid(value, hint: "Give a list of these, with a minus before those to leave out: \(words).")
     case .searchConfiguration:
+      // `SettingCommands` checks a user's configuration, and adds its schema.
+      if value.contains("."), !value.lowercased().hasPrefix("pg_catalog.") { return value }
       guard let language = try? SearchLanguage.named(value) else {
         throw invalid(value, hint: "pg_ts_config lists them.")
       }

@@ -1,3 +1,4 @@
+import Metadata
 import SQLOptimizer
 import SQLTypes
 
@@ -37,6 +38,9 @@ package enum SettingTable {
       SettingDefinition(
         name: PostgreSQLVersion.settingName, kind: .choice(PostgreSQLVersion.allCases.map { "\($0.rawValue)" }),
         standard: "15", summary: "The version of PostgreSQL that Kunlog reports, and whose system catalogs it shows."),
+      SettingDefinition(
+        name: ICUVersions.settingName, kind: .boolean, standard: "off",
+        summary: "With ALTER SYSTEM: lets nodes run with different versions of ICU."),
       SettingDefinition(
         name: PathPlanner.forcedPathSetting, kind: .integer(minimum: 0, maximum: 1000, unit: .none), standard: "0",
         summary: "For tests: makes each SELECT take its n-th access path instead of the best."),

@@ -57,7 +57,8 @@ extension Decision {
   /// PostgreSQL's description of it.
   func description(_ function: FunctionDefinition) -> String {
     function.isRoutine || function.kind == "operator"
-      ? "\(function.isRoutine ? "function" : "operator") \(function.signature)" : function.signature
+      ? "\(function.isRoutine ? "function" : "operator") \(function.signature)"
+      : function.kind == "cast" ? function.signature : function.name
   }
 
   func sequence(_ id: ObjectID) throws(Rejection) -> SequenceDefinition {

@@ -29,7 +29,7 @@ struct MySQLLexer {
   var readsAllVersions = false
   private(set) var place = 0
   private var isInVersionComment = false
-  /// The text of the comments for MySQL 5.7 and later that were skipped.
+  /// The text of the version comments that were skipped.
   private(set) var skippedClauses: [String] = []
   /// What is SQL in a comment for any version of MySQL, because a table would be another one without it.
   private static let honouredClauses: Set<String> = ["invisible", "not enforced"]
@@ -214,7 +214,8 @@ struct MySQLLexer {
         isInVersionComment = true
         return
       }
-      if isForLaterMySQL { skippedClauses.append(clause) }
+      // No server runs what has the highest version: it is meant for the client.
+      if version != 999_999 { skippedClauses.append(self.clause(from: place + digits.count)) }
     }
     while peek() != "*" || peek(1) != "/" {
       guard place < bytes.count else { throw syntaxError(at: start, "the comment is not closed") }

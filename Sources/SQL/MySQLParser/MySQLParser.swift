@@ -78,9 +78,8 @@ package struct MySQLParser {
     (parser.locals, parser.isInView) = (locals, isView(text))
     parser.parsed.statement = try parser.statement()
     try parser.expectEnd()
-    if ["create", "alter"].contains(parser.tokens[0].key) {
-      let skipped = parser.lexer.skippedClauses.filter { !$0.uppercased().hasSuffix("ENCRYPTION='N'") }
-      parser.parsed.omissions += skipped.map { "The clause '\($0)' for a later MySQL is ignored" }
+    for clause in parser.lexer.skippedClauses where !clause.uppercased().hasSuffix("ENCRYPTION='N'") {
+      parser.parsed.omissions.append("The clause '\(clause)' for a later version is ignored")
     }
     return parser.parsed
   }

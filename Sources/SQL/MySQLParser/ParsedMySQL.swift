@@ -17,7 +17,7 @@ package struct ParsedMySQL: Sendable {
   package var relations: [RelationName] = []
   /// The accounts that it changes, if they name a particular host.
   var accountsWithHosts: [String] = []
-  /// For each clause of a definition that has no effect here, a sentence that says so.
+  /// For each clause that has no effect here, a sentence that says so.
   var omissions: [String] = []
 
   package var warnings: [SQLError] {

@@ -12,7 +12,7 @@ extension PlannerFunctions {
   package static func looksUpNames(_ signature: FunctionSignature, _ arguments: [TypedExpression], _ result: SQLType)
     -> Bool
   {
-    guard result.isRegistered || arguments.contains(where: { $0.type.isRegistered }) else { return false }
+    guard result.isRegistered || arguments.contains(where: { $0.type.namesObjects }) else { return false }
     return switch signature.implementation {
     case .sqlite: false
     case .inline(let text): text.contains("pg_in(") || text.contains("pg_out(")

@@ -154,7 +154,7 @@ extension TypedExpression {
   package var holdsNames: Bool {
     contains(intoQueries: false) {
       // A row's type takes long to make.
-      if case .row(let fields) = $0 { fields.contains { $0.type.isRegistered } } else { $0.type.holdsNames }
+      if case .row(let fields) = $0 { fields.contains { $0.type.namesObjects } } else { $0.type.holdsNames }
     } && !relations.isEmpty
   }
 

@@ -376,7 +376,9 @@ extension Analyzer {
       }
       let given = argumentType(call, scope)
       if given == .tsvector { return try elementsFunction(call, scope) }
-      if let range = (given?.entry?.form as? MultirangeForm).flatMap({ SQLType.named($0.range.name) }) {
+      if let given, let form = given.entry?.form as? MultirangeForm,
+        let range = planner.image.userRange(among: [given])?.range ?? SQLType.named(form.range.name)
+      {
         let ranges = typing.call(
           "unnest", try expressions.all(call.arguments, scope), range.arrayType ?? range,
           .sqlite("pg_multirange_ranges"))

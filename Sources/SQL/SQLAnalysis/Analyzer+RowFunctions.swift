@@ -78,6 +78,7 @@ extension Analyzer {
       kind: .function, name: implementation, argumentTypes: arguments.map(\.type), resultType: .textArray,
       implementation: .sqlite(implementation))
     signature = try LetterRules(analyzer: self).revised(signature, for: arguments) ?? signature
+    signature = SearchConfigurations(analyzer: self).revised(signature, for: arguments)
     return setFunction(
       .elements(.call(TypedExpression.Call(signature: signature, arguments: arguments, type: .textArray))), of: type)
   }

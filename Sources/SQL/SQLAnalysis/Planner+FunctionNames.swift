@@ -76,7 +76,7 @@ extension Planner {
     let analyzer = Analyzer(planner: self, text: nil)
     let stored =
       reference.name.dropLast() + [
-        (reference.kind == "collation" ? FunctionDefinition.collationPrefix : "") + (reference.name.last ?? "")
+        FunctionDefinition.prefix(of: reference.kind) + (reference.name.last ?? "")
       ]
     let found = (reference.kind == "cast" ? analyzer.casts : analyzer.expressions.routines(named: Array(stored))).filter
     {
@@ -85,7 +85,9 @@ extension Planner {
     let name =
       reference.name.joined(separator: ".") + (types.map { "(\($0.map(\.displayName).joined(separator: ", ")))" } ?? "")
     guard let function = found.first else {
-      let state: SQLState = ["cast", "collation"].contains(reference.kind) ? .undefinedObject : .undefinedFunction
+      let state: SQLState =
+        ["cast", "collation", FunctionDefinition.searchKind].contains(reference.kind)
+        ? .undefinedObject : .undefinedFunction
       throw SQLError(state, "\(reference.kind) \(name) does not exist")
     }
     guard found.count == 1 else {

@@ -4,10 +4,13 @@ import SQLTypes
 /// The functions and operators that came with `FeatureLevel.revisedFunctions`. See `FunctionTableReader` for the format.
 package enum LaterSignatures {
   static let all =
-    ofCatalog + signatures(.function, functions) + signatures(.infixOperator, operators)
-    + signatures(.prefixOperator, prefixOperators)
+    ofCatalog
+    + FunctionTableReader.signatures(
+      [(.function, functions), (.infixOperator, operators), (.prefixOperator, prefixOperators)],
+      featureLevel: FeatureLevel.revisedFunctions)
 
-  static let ofCatalog = signatures(.function, catalogFunctions + PrivilegeQuestion.laterSignatures)
+  static let ofCatalog = FunctionTableReader.signatures(
+    [(.function, catalogFunctions + PrivilegeQuestion.laterSignatures)], featureLevel: FeatureLevel.revisedFunctions)
 
   private static let catalogFunctions = """
     to_regproc text => regproc stable pg_catalog_to_regproc
@@ -48,10 +51,4 @@ package enum LaterSignatures {
     ~ macaddr => macaddr pg_bytes_not
     ~ macaddr8 => macaddr8 pg_bytes_not
     """
-
-  private static func signatures(_ kind: FunctionKind, _ table: String) -> [FunctionSignature] {
-    table.split(separator: "\n").map {
-      FunctionTableReader.signature(kind, $0, featureLevel: FeatureLevel.revisedFunctions)
-    }
-  }
 }

@@ -3,7 +3,8 @@ import SQLTypes
 
 /// The functions that came with `FeatureLevel.postgreSQL18`. See `FunctionTableReader` for the format.
 enum NewerSignatures {
-  static let all = signatures(.function, functions + namespaces) + signatures(.aggregate, aggregates)
+  static let all = FunctionTableReader.signatures(
+    [(.function, functions + namespaces), (.aggregate, aggregates)], featureLevel: FeatureLevel.postgreSQL18)
 
   private static let functions = """
     uuidv4 => uuid volatile pg_gen_random_uuid
@@ -32,8 +33,8 @@ enum NewerSignatures {
     to_bin int8 => text pg_to_base($1, 64, 2)
     to_oct int4 => text pg_to_base($1, 32, 8)
     to_oct int8 => text pg_to_base($1, 64, 8)
-    crc32 bytea => int8 pg_crc($1, 0xedb88320)
-    crc32c bytea => int8 pg_crc($1, 0x82f63b78)
+    crc32 bytea => int8 pg_crc32
+    crc32c bytea => int8 pg_crc32c
     reverse bytea => bytea pg_bytes_reverse
     hashtextextended text int8 => int8 pg_hash_extended
 
@@ -56,10 +57,4 @@ enum NewerSignatures {
           "\(type)_object_agg_\($0) any any => \(type) typed pg_\(type)_object_agg_\($0)\n"
         }
     }.joined()
-
-  private static func signatures(_ kind: FunctionKind, _ table: String) -> [FunctionSignature] {
-    table.split(separator: "\n").map {
-      FunctionTableReader.signature(kind, $0, featureLevel: FeatureLevel.postgreSQL18)
-    }
-  }
 }

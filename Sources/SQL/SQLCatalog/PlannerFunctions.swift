@@ -82,11 +82,14 @@ package enum PlannerFunctions {
     "pg_string_agg_distinct",
   ]
 
+  /// The cast from text to `regconfig` in a database that has users' configurations.
+  package static let configurationInput = "pg_catalog_regconfig_in"
+
   /// Session functions of the standard catalog that storage nodes do not have.
   private static let sessionNames: Set<String> = [
     "pg_current_schema", "pg_current_schemas", "pg_current_setting", "pg_set_config", "pg_version", "pg_backend_pid",
     "pg_txid_current", "pg_sleep", "mysql_session", "mysql_local", "mysql_rand", "pg_client_address",
-    "pg_server_address",
+    "pg_server_address", configurationInput,
   ]
 
   /// Signatures of the system catalog's functions.

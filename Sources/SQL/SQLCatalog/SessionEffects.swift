@@ -12,6 +12,12 @@ package struct SessionEffects: OptionSet, Sendable {
   package static let changesSequence = SessionEffects(rawValue: 8)
   package static let changesSetting = SessionEffects(rawValue: 16)
 
+  /// The functions that draw random values, and do nothing else.
+  package static let randomFunctions = """
+    random random_normal array_sample array_shuffle gen_random_bytes gen_random_uuid gen_salt uuid_generate_v1 \
+    uuid_generate_v1mc uuid_generate_v4 uuidv4 uuidv7
+    """
+
   /// Any other built-in function reads the session's state unless it is IMMUTABLE, and changes it if it is VOLATILE.
   private static let known: [String: SessionEffects] = {
     let groups: [(SessionEffects, String)] = [
@@ -24,8 +30,7 @@ package struct SessionEffects: OptionSet, Sendable {
         """
         now transaction_timestamp statement_timestamp clock_timestamp timeofday current_date current_time current_timestamp
         localtime localtimestamp age date_part date_trunc extract make_timestamptz timezone
-        random gen_random_bytes gen_random_uuid gen_salt uuid_generate_v1 uuid_generate_v1mc uuid_generate_v4 uuidv4 uuidv7
-        random_normal array_sample array_shuffle date_add date_subtract
+        \(randomFunctions) date_add date_subtract
         concat concat_ws format quote_literal quote_nullable array_to_string to_char to_date to_number to_timestamp
         to_json to_jsonb array_to_json row_to_json json_build_array json_build_object jsonb_build_array jsonb_build_object
         current_catalog current_database pg_backend_pid pg_column_size pg_typeof txid_current version

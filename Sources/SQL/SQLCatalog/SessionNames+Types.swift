@@ -35,6 +35,7 @@ extension SessionNames {
     case SQLType.regproc.oid, SQLType.regprocedure.oid:
       routine(oid) == nil ? nil : FunctionNames.name(oid, as: type, self)
     case SQLType.regnamespace.oid: image.schemas[ObjectID(rawValue: oid)].map { Quoting.name($0.name) }
+    case SQLType.regconfig.oid, SQLType.regdictionary.oid: searchObjectName(oid)
     case SQLType.regrole.oid: image.role(ObjectID(rawValue: oid)).map { Quoting.name($0.name) }
     default: nil
     }

@@ -68,6 +68,9 @@ struct JSONValue {
         around.append(place)
         continue
       }
+      // Nearly every node has one, so it is passed over without making strings.
+      let key = UnsafeBufferPointer(start: bytes + Int(tokens[place].start), count: Int(tokens[place].lengthBytes))
+      if key.elementsEqual("location".utf8) { continue }
       let field = (owner: around.last.map { at($0).string } ?? "", name: at(place).string)
       if matters(field.owner, field.name) { return field }
       place = Int(tokens[place + 1].next) - 1

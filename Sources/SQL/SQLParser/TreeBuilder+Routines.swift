@@ -10,6 +10,9 @@ extension TreeBuilder {
     case "DefineStmt" where body.string("kind") == "OBJECT_AGGREGATE": return .routine(try aggregate(body))
     case "DefineStmt" where ["OBJECT_OPERATOR", "OBJECT_COLLATION"].contains(body.string("kind")):
       return .routine(try definition(body, kind: body.string("kind").dropFirst("OBJECT_".count).lowercased()))
+    case "DefineStmt" where body.string("kind") == "OBJECT_TSCONFIGURATION":
+      return .routine(try definition(body, kind: Self.searchKind))
+    case "AlterTSConfigurationStmt": return .routine(mappingChange(body))
     case "CreateCastStmt": return .routine(try castDefinition(body))
     case "RuleStmt":
       return attachment("CREATE RULE", body["relation"], [.createRule(body.string("rulename"), try rule(body))])
@@ -188,7 +191,7 @@ extension TreeBuilder {
     let kind =
       (body["removeType"] ?? body["renameType"] ?? body["objectType"] ?? body["objtype"])?.string.dropFirst(
         "OBJECT_".count
-      ).lowercased() ?? ""
+      ).lowercased().replacing("tsconfiguration", with: Self.searchKind) ?? ""
     let objects = body["object"].map { [$0] } ?? body.list("objects")
     if ["trigger", "policy", "rule"].contains(kind) {
       guard let names = objects.first?["List"]?.names("items"), names.count > 1 else {
@@ -205,7 +208,9 @@ extension TreeBuilder {
             "DROP " + kind.uppercased(), relation, [.drop(kind: kind, name, ifExists: body.flag("missing_ok"))])
           : AttachmentStatement("COMMENT", relation, [.comment(kind: kind, name, body.optionalString("comment"))]))
     }
-    guard ["function", "procedure", "aggregate", "routine", "operator", "cast", "collation"].contains(kind),
+    guard
+      ["function", "procedure", "aggregate", "routine", "operator", "cast", "collation", Self.searchKind].contains(
+        kind),
       !objects.isEmpty
     else { return nil }
     let references = try all(objects) { (object) throws(SQLError) in try reference(object, kind: kind) }

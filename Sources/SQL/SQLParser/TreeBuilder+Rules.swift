@@ -24,7 +24,23 @@ extension TreeBuilder {
     return rule
   }
 
-  /// CREATE OPERATOR and CREATE COLLATION.
+  static let searchKind = "text search configuration"
+
+  /// ALTER TEXT SEARCH CONFIGURATION … MAPPING.
+  func mappingChange(_ body: JSONValue) -> RoutineStatement {
+    let kind = body.string("kind")
+    var action: RoutineStatement.MappingChange.Action =
+      kind.hasSuffix("ADD_MAPPING") ? .add : .drop(ifExists: body.flag("missing_ok"))
+    if body.flag("override") { action = .alter }
+    if body.flag("replace") { action = .replace }
+    return .alterMapping(
+      .init(body.names("cfgname"), types: nil, kind: Self.searchKind),
+      .init(
+        action, tokens: body.names("tokentype"),
+        dictionaries: body.list("dicts").map { $0["List"]?.names("items") ?? [] }))
+  }
+
+  /// CREATE OPERATOR, COLLATION and TEXT SEARCH CONFIGURATION.
   func definition(_ body: JSONValue, kind: String) throws(SQLError) -> RoutineStatement {
     var definition = RoutineStatement.Definition(.init(body.names("defnames"), types: nil, kind: kind))
     if body.flag("if_not_exists") { definition.options = [DefinitionOption(name: "if not exists", value: .none)] }
@@ -60,7 +76,7 @@ extension TreeBuilder {
   /// An object as DROP, ALTER and COMMENT name it.
   func reference(_ object: JSONValue, kind: String) throws(SQLError) -> RoutineStatement.Reference {
     switch kind {
-    case "collation": return .init(object["List"]?.names("items") ?? [], types: nil, kind: kind)
+    case "collation", Self.searchKind: return .init(object["List"]?.names("items") ?? [], types: nil, kind: kind)
     case "cast", "operator":
       // A prefix operator has NONE for its left type.
       let listed = (object["List"]?.list("items") ?? object["ObjectWithArgs"]?.list("objargs") ?? []).compactMap {

@@ -4,17 +4,18 @@ import SQLTypes
 /// CREATE and ALTER of types, domains and extensions. nil: a statement that is not supported.
 extension TreeBuilder {
   private func createRange(_ body: JSONValue) throws(SQLError) -> TypeStatement {
-    var subtype: TypeName?
+    var (subtype, multirange) = (TypeName?.none, RelationName?.none)
     for option in body.list("params").compactMap({ $0["DefElem"] }) {
       switch option.string("defname") {
       case "subtype": subtype = try typeName(option["arg"]?["TypeName"])
-      // One is a hint for PostgreSQL's indexes. The other names a type that Kunlog does not make.
-      case "subtype_diff", "multirange_type_name": option.skip()
+      case "multirange_type_name": multirange = objectName(try typeName(option["arg"]?["TypeName"]).name)
+      // A hint for PostgreSQL's indexes.
+      case "subtype_diff": option.skip()
       case let name: throw unsupported("a range type with \(name.uppercased())", at: option.location)
       }
     }
     guard let subtype else { throw SQLError(.syntaxError, "type attribute \"subtype\" is required") }
-    return .createRange(objectName(body.names("typeName")), subtype: subtype)
+    return .createRange(objectName(body.names("typeName")), subtype: subtype, multirange: multirange)
   }
 
   func typeStatement(_ type: String, _ body: JSONValue) throws(SQLError) -> Statement? {

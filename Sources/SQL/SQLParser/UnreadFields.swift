@@ -6,7 +6,7 @@ enum UnreadFields {
     [places, implied, readAsText, ignored].flatMap { $0.split(whereSeparator: \.isWhitespace).map(String.init) })
 
   private static let places = """
-    location arg_location name_location payload_location list_start list_end rexpr_list_start rexpr_list_end
+    arg_location name_location payload_location list_start list_end rexpr_list_start rexpr_list_end
     """
 
   /// They follow from other fields, or have a meaning only where they are read.

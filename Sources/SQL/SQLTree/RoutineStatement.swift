@@ -1,10 +1,10 @@
-/// Statements that define functions, procedures, aggregates, operators, casts and collations.
+/// Statements that define functions, procedures, aggregates, operators, casts, collations and text search configurations.
 package enum RoutineStatement: Sendable, Hashable {
   /// `name` or `name(types)`.
   package struct Reference: Sendable, Hashable {
     package var name: QualifiedName
     package var types: [TypeName]?
-    /// function, procedure, aggregate, routine, operator, cast or collation.
+    /// function, procedure, aggregate, routine, operator, cast, collation or text search configuration.
     package var kind: String
 
     package init(_ name: QualifiedName, types: [TypeName]?, kind: String) {
@@ -39,7 +39,21 @@ package enum RoutineStatement: Sendable, Hashable {
     package init(_ reference: Reference) { self.reference = reference }
   }
 
+  /// The MAPPING clause of ALTER TEXT SEARCH CONFIGURATION.
+  package struct MappingChange: Sendable, Hashable {
+    /// `replace` has two dictionaries, the old and the new one. Without tokens, it concerns all.
+    package enum Action: Sendable, Hashable { case add, alter, replace, drop(ifExists: Bool) }
+    package var action: Action
+    package var tokens: [String]
+    package var dictionaries: [QualifiedName]
+
+    package init(_ action: Action, tokens: [String], dictionaries: [QualifiedName]) {
+      (self.action, self.tokens, self.dictionaries) = (action, tokens, dictionaries)
+    }
+  }
+
   case create(Definition)
+  case alterMapping(Reference, MappingChange)
   /// Besides those of CREATE, the options may be `name`, `schema` and `owner`.
   case alter(Definition)
   case drop([Reference], ifExists: Bool, isCascade: Bool)
@@ -49,6 +63,7 @@ package enum RoutineStatement: Sendable, Hashable {
     switch self {
     case .create(let definition): "CREATE " + definition.reference.kind.uppercased()
     case .alter(let definition): "ALTER " + definition.reference.kind.uppercased()
+    case .alterMapping(let reference, _): "ALTER " + reference.kind.uppercased()
     case .drop(let references, _, _): "DROP " + references[0].kind.uppercased()
     case .comment: "COMMENT"
     }

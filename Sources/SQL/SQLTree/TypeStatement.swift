@@ -2,7 +2,7 @@
 package enum TypeStatement: Sendable, Hashable {
   case createEnum(RelationName, labels: [String])
   case createComposite(RelationName, [ColumnDeclaration])
-  case createRange(RelationName, subtype: TypeName)
+  case createRange(RelationName, subtype: TypeName, multirange: RelationName?)
   /// The declaration has the base type and the constraints.
   case createDomain(RelationName, ColumnDeclaration)
   /// ADD VALUE label BEFORE or AFTER neighbour; nil: at the end.
@@ -35,7 +35,7 @@ package enum TypeStatement: Sendable, Hashable {
     switch self {
     case .createEnum(let name, _), .createComposite(let name, _), .createDomain(let name, _),
       .addLabel(let name, _, _, _, _), .renameLabel(let name, _, _), .alterDomain(let name, _), .alter(let name, _, _),
-      .alterAttributes(let name, _), .createRange(let name, _):
+      .alterAttributes(let name, _), .createRange(let name, _, _):
       name
     }
   }

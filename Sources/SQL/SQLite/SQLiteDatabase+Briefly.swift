@@ -46,7 +46,8 @@ extension ScalarFunction {
   static let briefPrefixes = [
     "pg_int2_", "pg_int4_", "pg_int8_", "pg_to_int", "pg_float4_", "pg_float8_", "pg_numeric_add", "pg_numeric_sub",
     "pg_modify_", "pg_now", "pg_timestamptz_to_", "mysql_brief", "pg_to_tsquery", "pg_plainto_tsquery",
-    "pg_phraseto_tsquery", "pg_websearch_", "pg_ts_configuration", "pg_search_lexemes", "pg_search_is_exact",
+    "pg_phraseto_tsquery", "pg_websearch_", "pg_ts_configuration", "pg_ts_defined", "pg_search_lexemes",
+    "pg_search_is_exact",
     "pg_rarest_keys", "pg_int_to_numeric", "pg_timestamp_to_", "pg_bound_",
   ]
 }

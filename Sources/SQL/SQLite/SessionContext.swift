@@ -50,7 +50,8 @@ package final class SessionContext {
   var elements: ConversionContext { conversion.forElements }
 
   var textQueries: [(text: String, query: TextQuery?)] = []
-  var lastAnalyzer: TextAnalyzer?
+  var lastAnalyzer: (argument: StoredValue, analyzer: TextAnalyzer)?
+  private var jsonPaths: [ExactText: JSONPath] = [:]
   private var regularExpressions: [ExactText: RegularExpression] = [:]
   private var perlExpressions: [ExactText: PerlExpression] = [:]
 
@@ -59,6 +60,15 @@ package final class SessionContext {
     var standard = ConversionContext.standard
     standard.findTimeZone = { TimeZoneDatabase.zone(named: $0) }
     self.conversion = conversion ?? standard
+  }
+
+  /// A parsed path, from a cache.
+  func jsonPath(_ text: String) throws(SQLError) -> JSONPath {
+    if let known = jsonPaths[text] { return known }
+    let path = try JSONPath(text)
+    if jsonPaths.count >= 200 { jsonPaths.removeAll() }
+    jsonPaths[text] = path
+    return path
   }
 
   /// A compiled regular expression, from a cache.

@@ -6,11 +6,9 @@ import SQLTypes
 ///
 /// VOLATILE is the default, so routines are judged by their bodies.
 package final class UnrepeatableCalls {
-  private static let functions: Set = [
-    "nextval", "setval", "random", "rand", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4",
-    "gen_random_bytes", "gen_salt", "uuid_generate_v1", "uuid_generate_v1mc", "uuidv4", "uuidv7", "random_normal",
-    "array_sample", "array_shuffle",
-  ]
+  private static let functions = Set(
+    ["nextval", "setval", "rand", "clock_timestamp", "timeofday"]
+      + SessionEffects.randomFunctions.split(separator: " ").map(String.init))
   /// For MySQL's functions with effects, see `ScanCondition`.
   private static let mysqlFunctions: Set = ["rand", "uuid", "sysdate", "random_bytes"]
 

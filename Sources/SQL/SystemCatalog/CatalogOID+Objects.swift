@@ -56,7 +56,7 @@ extension CatalogOID {
     "pg_constraint": constraintCatalog, "pg_database": databaseCatalog, "pg_authid": roleCatalog,
     "pg_type": typeCatalog, "pg_extension": extensionCatalog, "pg_trigger": triggerCatalog, "pg_policy": 3256,
     "pg_rewrite": ruleCatalog, "pg_operator": 2617, "pg_cast": 2605, "pg_collation": 3456,
-    "pg_statistic_ext": statisticsCatalog,
+    "pg_statistic_ext": statisticsCatalog, "pg_ts_config": 3602,
   ]
 
   static let defaultCatalog: UInt32 = 2604

@@ -108,7 +108,7 @@ package struct CatalogView: Sendable {
       return attachment.rule != nil ? CatalogOID.ruleCatalog : CatalogOID.catalogs["pg_" + attachment.kind] ?? 0
     }
     if let function = image.functions[id], !function.isRoutine {
-      return CatalogOID.catalogs["pg_" + function.kind] ?? 0
+      return CatalogOID.catalogs[function.searchConfiguration == nil ? "pg_" + function.kind : "pg_ts_config"] ?? 0
     }
     return image.extensions[id] != nil ? CatalogOID.extensionCatalog : CatalogOID.functionCatalog
   }
@@ -141,7 +141,7 @@ package struct CatalogView: Sendable {
 
   var routines: [FunctionDefinition] { functions.filter(\.isRoutine) }
 
-  /// With operators, casts and collations.
+  /// With the objects that are only kept like functions.
   var functions: [FunctionDefinition] { image.functions.values.filter { isSeen($0.schemaID) }.sorted { $0.id < $1.id } }
 
   var definedTypes: [TypeDefinition] {

@@ -5,13 +5,20 @@ package final class TextAnalyzer {
   /// Longer words are not stemmed.
   private static let stemmedBytes = 1000
 
-  package let language: SearchLanguage
+  package let configuration: SearchConfiguration
   /// Whether only ASCII letters have a case.
   package let isInCLocale: Bool
+  /// By kind of token. The dictionary of a language knows every word, so no later one is asked.
+  private let steps: [(unaccents: Bool, language: SearchLanguage)?]
   private var stemmers: [UInt32: OpaquePointer] = [:]
 
-  package init(_ language: SearchLanguage, isInCLocale: Bool = false) {
-    (self.language, self.isInCLocale) = (language, isInCLocale)
+  package init(_ configuration: SearchConfiguration, isInCLocale: Bool = false) {
+    (self.configuration, self.isInCLocale) = (configuration, isInCLocale)
+    steps = TokenKind.allCases.map { kind in
+      let dictionaries = configuration.dictionaries[kind] ?? []
+      let last = dictionaries.first { $0 != SearchLanguage.unaccentOID }
+      return SearchLanguage.all.first { $0.dictionary.oid == last }.map { (dictionaries.first != last, $0) }
+    }
   }
 
   deinit { for stemmer in stemmers.values { sb_stemmer_delete(stemmer) } }
@@ -46,12 +53,15 @@ package final class TextAnalyzer {
     var place = 0
     for token in tokenizer.tokens where token.range.count <= TextVector.maximumWordBytes {
       let word = tokenizer.bytes[token.range]
-      guard let language = token.kind.language(in: language) else {
+      guard let (unaccents, language) = steps[token.kind.rawValue - 1] else {
         body(token.kind, word, nil, place)
         continue
       }
       place += 1
-      body(token.kind, word, try lexeme(word, in: language), place)
+      let plain =
+        unaccents && word.contains { $0 >= 0x80 }
+        ? try Array(Transliteration.unaccented(String(decoding: word, as: UTF8.self), isExact: true).utf8)[...] : word
+      body(token.kind, word, try lexeme(plain, in: language), place)
     }
     return place
   }

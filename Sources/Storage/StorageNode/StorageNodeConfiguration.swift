@@ -32,6 +32,8 @@ package struct StorageNodeConfiguration: Sendable {
   package var host: String
   /// The host to listen on; nil: `host`.
   package var listenHost: String?
+  /// For its status; 0: unknown.
+  package var icuVersion: UInt32 = 0
   /// The gRPC port; 0: any free port.
   package var port: Int
   package var tls: TLSConfiguration?

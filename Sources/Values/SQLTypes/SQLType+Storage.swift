@@ -137,6 +137,9 @@ extension SQLType {
     }
   }
 
+  /// Also `regconfig`, which shards handle themselves unless it names a user's configuration.
+  package var namesObjects: Bool { isRegistered || oid == Self.regconfig.oid }
+
   /// Whether the type is `regclass`, `regtype` or a similar one: an oid printed as a name.
   package var isRegistered: Bool {
     [24, 2202, 2203, 2204, 2205, 2206, 4089, 4096, 4191].contains(oid)

@@ -89,7 +89,7 @@ package enum TypeTable {
   private static func multirange(_ oid: UInt32, array: UInt32, _ prefix: String, of subtype: SQLType) -> TypeEntry {
     scalar(
       oid, prefix + "multirange", -1, .range, array: array,
-      form: MultirangeForm(range: RangeForm(name: prefix + "range", subtype: subtype)))
+      form: MultirangeForm(RangeForm(name: prefix + "range", subtype: subtype)))
   }
 
   private static let scalars: [TypeEntry] = [

@@ -12,6 +12,9 @@ package final class UserType: Sendable {
   /// The range type; nil for another kind of type.
   package var range: RangeForm? { element.form as? RangeForm }
 
+  /// The multirange type; nil for another kind of type.
+  package var multirange: MultirangeForm? { element.form as? MultirangeForm }
+
   /// The types that it is made of.
   package var parts: [SQLType] { domain.map { [$0.base] } ?? composite?.attributes.map(\.type) ?? [] }
 
@@ -50,6 +53,7 @@ package final class UserType: Sendable {
     ]
     if let enumeration { parts += enumeration.labels.flatMap { [$0.name, String($0.position)] } }
     if let range { parts += ["subtype", String(range.subtype.oid)] }
+    if let multirange { parts += ["multirange", String(multirange.range.subtype.oid)] }
     if let composite {
       parts += composite.attributes.flatMap { [$0.name, $0.type.argument + "/" + String($0.type.modifier)] }
       // One more part after the pairs. Other records go without it, so that their SQL still matches older indexes.
@@ -66,11 +70,15 @@ package final class UserType: Sendable {
       let category = parts[5].first.flatMap(TypeCategory.init)
     else { return nil }
     let pairs = stride(from: 6, to: parts.count - 1, by: 2).map { (name: parts[$0], value: parts[$0 + 1]) }
+    var range: RangeForm {
+      RangeForm(ofUser: parts[3], subtype: SQLType(oid: pairs.first.flatMap { UInt32($0.value) } ?? 0))
+    }
     let form: any TypeForm =
       switch category {
       case .enumeration:
         EnumForm(name: parts[4], labels: pairs.map { EnumForm.Label(name: $0.name, position: Int64($0.value) ?? 0) })
-      case .range: RangeForm(ofUser: parts[3], subtype: SQLType(oid: pairs.first.flatMap { UInt32($0.value) } ?? 0))
+      case .range where pairs.first?.name == "multirange": MultirangeForm(range)
+      case .range: range
       default:
         CompositeForm(
           attributes: pairs.map { CompositeForm.Attribute(name: $0.name, type: attribute($0.value)) },

@@ -55,14 +55,23 @@ package struct FunctionDefinition: Sendable, Hashable {
   package var isProcedure: Bool { traits["kind"] == "procedure" }
   /// Its body folds the collected rows: see `Planner.define(aggregate:)`. Since feature level 17.
   package var isAggregate: Bool { traits["kind"] == "aggregate" }
-  /// `function`, `procedure` or `aggregate`; since feature level 17 also `operator`, `cast` or `collation`.
+  /// `function`, `procedure` or `aggregate`; since feature level 17 also `operator`, `cast` or `collation`; since 30 `searchKind`.
   package var kind: String { traits["kind"] ?? "function" }
-  /// false for an operator, a cast or a collation, which only are kept like functions: see `Planner.define(operator:)`.
-  package var isRoutine: Bool { !["operator", "cast", "collation"].contains(kind) }
+  /// false for the objects that only are kept like functions: see `Planner.define(operator:)`.
+  package var isRoutine: Bool { !["operator", "cast", "collation", Self.searchKind].contains(kind) }
+  /// The kind of text search configurations. `Image.functions(named:)` finds all of them under this name too.
+  package static let searchKind = "text search configuration"
   /// The name of all casts. Their two arguments are the source and the target.
   package static let castName = "cast of"
-  /// Stands before the name of a collation.
-  package static let collationPrefix = "collation "
+  /// What stands before the name of an object of this kind, so that it shares no names with functions.
+  package static func prefix(of kind: String) -> String { ["collation", searchKind].contains(kind) ? kind + " " : "" }
+  /// The name that SQL knows it by.
+  package var shownName: String { String(name.unicodeScalars.dropFirst(Self.prefix(of: kind).utf8.count)) }
+  /// Of a text search configuration.
+  package var searchConfiguration: SearchConfiguration? {
+    get { traits["mapping"].map { SearchConfiguration(oid: id.rawValue, mapping: $0) } }
+    set { traits["mapping"] = newValue?.mapping }
+  }
   package var isSecurityDefiner: Bool { traits["security"] == "definer" }
   /// Its SET clauses.
   package var settings: [(name: String, value: String)] {

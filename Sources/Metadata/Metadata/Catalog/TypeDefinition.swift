@@ -9,6 +9,8 @@ package struct TypeDefinition: Sendable, Hashable {
     case composite([CompositeForm.Attribute])
     /// Since feature level 30.
     case range(subtype: SQLType)
+    /// It is created and dropped with its range type. Since feature level 30.
+    case multirange(of: SQLType)
   }
 
   package struct Domain: Sendable, Hashable {
@@ -56,7 +58,15 @@ package struct TypeDefinition: Sendable, Hashable {
   package var kindName: String { if case .domain = kind { "domain" } else { "type" } }
 
   /// The feature level from which nodes can read it.
-  var featureLevel: UInt32 { if case .range = kind { FeatureLevel.postgreSQL18 } else { FeatureLevel.definitions } }
+  var featureLevel: UInt32 { isRange ? FeatureLevel.postgreSQL18 : FeatureLevel.definitions }
+
+  /// Also for a multirange.
+  package var isRange: Bool { if case .range = kind { true } else { rangeID != nil } }
+
+  /// The range type of a multirange.
+  package var rangeID: ObjectID? {
+    if case .multirange(let range) = kind { ObjectID(rawValue: range.oid) } else { nil }
+  }
 
   /// The types that its values consist of.
   package var parts: [SQLType] {
@@ -64,7 +74,7 @@ package struct TypeDefinition: Sendable, Hashable {
     case .enumeration: []
     case .domain(let domain): [domain.base]
     case .composite(let attributes): attributes.map(\.type)
-    case .range(let subtype): [subtype]
+    case .range(let part), .multirange(let part): [part]
     }
   }
 }
@@ -85,4 +95,20 @@ package struct ExtensionDefinition: Sendable, Hashable {
     self.ownerID = ownerID
     self.version = version
   }
+}
+
+extension Image {
+  /// The first range or multirange of a user among these types, with its counterpart.
+  package func userRange(among given: [SQLType]) -> UserRange? {
+    for type in given.lazy.map(\.withoutDomain) where type.definition != nil {
+      guard let own = types[ObjectID(rawValue: type.oid)], own.isRange else { continue }
+      let range = own.rangeID ?? own.id
+      return UserRange(
+        described(SQLType(oid: range.rawValue)),
+        multirange: multirange(of: range).map { described(SQLType(oid: $0.id.rawValue)) })
+    }
+    return nil
+  }
+
+  package func multirange(of range: ObjectID) -> TypeDefinition? { types.values.first { $0.rangeID == range } }
 }

@@ -8,7 +8,9 @@ struct RoutineTable: ImagePart {
     switch event {
     case .created(let function), .replaced(let function):
       remove(function.id)
-      functionsOfName[function.name] = ((functionsOfName[function.name] ?? []) + [function.id]).sorted()
+      for name in function.indexedNames {
+        functionsOfName[name] = ((functionsOfName[name] ?? []) + [function.id]).sorted()
+      }
       functions[function.id] = function
       functionNames[function.key] = function.id
       return .changed(function.id)
@@ -22,7 +24,7 @@ struct RoutineTable: ImagePart {
     guard let old = functions[id] else { return }
     functions[id] = nil
     if functionNames[old.key] == id { functionNames[old.key] = nil }
-    functionsOfName.remove(at: old.name) { $0 == id }
+    for name in old.indexedNames { functionsOfName.remove(at: name) { $0 == id } }
   }
 
   func removals(since older: Self, in image: Image) -> [Event] {
@@ -47,6 +49,10 @@ struct RoutineTable: ImagePart {
   }
 }
 
+extension FunctionDefinition {
+  fileprivate var indexedNames: [String] { kind == Self.searchKind ? [name, kind] : [name] }
+}
+
 /// Events about functions (function.proto). Since feature level 3.
 package enum FunctionEvent: Sendable, Hashable {
   case created(FunctionDefinition)
@@ -56,6 +62,8 @@ package enum FunctionEvent: Sendable, Hashable {
 
   var header: EventHeader {
     switch self {
+    case .created(let function) where function.kind == FunctionDefinition.searchKind:
+      EventHeader(.functionCreated, since: FeatureLevel.postgreSQL18, concernsTablets: true)
     case .created(let function) where function.isMySQL || function.isAggregate || !function.isRoutine:
       EventHeader(.functionCreated, since: FeatureLevel.textSearch, concernsTablets: true)
     case .created(let function) where !function.traits.isEmpty:

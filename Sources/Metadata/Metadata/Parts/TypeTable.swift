@@ -87,6 +87,9 @@ struct TypeTable: ImagePart {
     case .range(let subtype):
       form = RangeForm(ofUser: type.name, subtype: subtype)
       category = .range
+    case .multirange(let range):
+      form = MultirangeForm(described(range).definition?.range ?? RangeForm(ofUser: "", subtype: .int8))
+      category = .range
     }
     return UserType(
       oid: type.id.rawValue, arrayOID: type.arrayID.rawValue, name: type.name, displayName: name, category: category,

@@ -181,6 +181,7 @@ extension Describer {
   private func fields(_ type: TypeDefinition) -> [Field] {
     switch type.kind {
     case .enumeration(let labels): return [Field("labels", labels.map(\.name))]
+    case .multirange(let range): return [Field("multirange of", text(range))]
     case .range(let subtype): return [Field("range of", text(subtype))]
     case .composite(let attributes):
       return [Field("attributes", attributes.map { "\($0.name) \(text($0.type))" })]

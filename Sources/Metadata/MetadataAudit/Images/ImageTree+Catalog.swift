@@ -90,6 +90,7 @@ extension ImageTree {
       switch type.kind {
       case .enumeration(let labels): [ImageEntry("values", .list(labels.map(\.name)))]
       case .domain(let domain): [ImageEntry("base", .text(image.described(domain.base).displayName))]
+      case .multirange(let range): [ImageEntry("range", .text(range.displayName))]
       case .range(let subtype): [ImageEntry("subtype", .text(subtype.displayName))]
       case .composite(let attributes): [ImageEntry("attributes", .list(attributes.map(\.name)))]
       }

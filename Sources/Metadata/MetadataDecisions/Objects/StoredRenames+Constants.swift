@@ -10,11 +10,13 @@ extension StoredRenames {
     case "regnamespace":
       guard let (old, new) = schema, StoredTokens(value).words == [old] else { return nil }
       return TextFunctions.quoteIdentifier(new)
-    case "regtype", "regproc", "regprocedure":
+    case "regtype", "regproc", "regprocedure", "regconfig":
       let tokens = StoredTokens(value)
       return tokens.replacing { place in
         guard tokens[place + 1] == "." else { return nil }
-        let name = place == 0 && type != "regtype" ? functionName(tokens) : typeName(at: place, tokens)
+        let name =
+          place == 0 && type != "regtype"
+          ? functionName(tokens, isSearch: type == "regconfig") : typeName(at: place, tokens)
         if let name { return (3, qualified(name.schema, name.name)) }
         guard let (old, new) = schema, tokens.name(at: place) == old else { return nil }
         return (1, TextFunctions.quoteIdentifier(new))
@@ -28,22 +30,24 @@ extension StoredRenames {
     return found.map { ($0.new.schema, $0.new.name) }
   }
 
-  private func functionName(_ tokens: StoredTokens) -> (schema: String, name: String)? {
-    guard let (old, new) = function, old.isNamed(by: tokens.words) else { return nil }
+  private func functionName(_ tokens: StoredTokens, isSearch: Bool) -> (schema: String, name: String)? {
+    guard let (old, new) = function, old.isSearch == isSearch, old.isNamed(by: tokens.words) else { return nil }
     return (new.schema, new.name)
   }
 }
 
-/// A user's function, as constants of `regproc` and `regprocedure` name it.
+/// A user's function, as constants of `regproc` and `regprocedure` name it, or a configuration in those of `regconfig`.
 struct QualifiedFunction {
   let schema: String
   let name: String
+  let isSearch: Bool
   private let arguments: [String]
   private let isOverloaded: Bool
 
   init?(_ id: ObjectID, in image: Image) {
     guard let function = image.functions[id], let schema = image.schemas[function.schemaID] else { return nil }
-    (self.schema, name) = (schema.name, function.name)
+    isSearch = function.kind == FunctionDefinition.searchKind
+    (self.schema, name) = (schema.name, isSearch ? function.shownName : function.name)
     let types = function.inputs.map { Self.name(of: $0.type, in: image.containers(of: id).last, image) }
     arguments = StoredTokens("(\(types.joined(separator: ",")))").words
     isOverloaded = image.functions(named: function.name).contains { $0.schemaID == schema.id && $0.id != id }

@@ -98,6 +98,10 @@ struct TypeDecider {
           .featureNotSupported, "a range type over \(decision.image.described(subtype).displayName) is not supported",
           hint: "The subtype can be \(RangeForm.userSubtypes.map(\.displayName).joined(separator: ", ")).")
       }
+    case .multirange(let range):
+      guard case .range? = decision.image.types[ObjectID(rawValue: range.oid)]?.kind else {
+        throw Rejection(.wrongObjectType, "type with OID \(range.oid) is not a range type")
+      }
     case .domain: break
     }
   }
@@ -120,6 +124,10 @@ struct TypeDecider {
     }
     let before = decision.image
     decision.emit(.type(.altered(type)))
+    if var multirange = before.multirange(of: type.id), multirange.ownerID != type.ownerID {
+      (multirange.ownerID, multirange.version) = (type.ownerID, multirange.version &+ 1)
+      decision.emit(.type(.altered(multirange)))
+    }
     try ObjectDecider(decision).followRenames(of: type.id, since: before)
   }
 
@@ -128,6 +136,12 @@ struct TypeDecider {
     for id in ids {
       guard let type = decision.image.types[id] else {
         throw Rejection(.undefinedObject, "type with OID \(id) does not exist")
+      }
+      if let range = type.rangeID.flatMap({ decision.image.types[$0] }), !ids.contains(range.id) {
+        throw Rejection(
+          .dependentObjectsStillExist,
+          "cannot drop \(decision.description(type)) because \(decision.description(range)) requires it",
+          hint: "You can drop \(decision.description(range)) instead.")
       }
       if !dropped.contains(type) { dropped.append(type) }
     }
@@ -160,7 +174,9 @@ struct TypeDecider {
       for other in decision.image.types.values.sorted(by: { $0.id < $1.id })
       where other.parts.contains(where: { oids.contains($0.oid) }) && !dropped.contains(other) {
         dropped.append(other)
-        reasons.append("\(decision.description(other)) depends on \(decision.description(type))")
+        if other.rangeID == nil {
+          reasons.append("\(decision.description(other)) depends on \(decision.description(type))")
+        }
       }
     }
     if !isCascade && !reasons.isEmpty || hasColumns {

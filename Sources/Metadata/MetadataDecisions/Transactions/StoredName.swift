@@ -4,7 +4,7 @@ import SQLTypes
 /// A way in which stored SQL refers to an object of its database. A false match only makes a statement wait or start again.
 enum StoredName: Sendable, Hashable {
   case schema(String)
-  /// A relation, a type or a collation.
+  /// A relation, a type, a collation or a text search configuration.
   case member(schema: String, String)
   /// A function or an operator.
   case call(schema: String?, String)
@@ -14,11 +14,10 @@ enum StoredName: Sendable, Hashable {
   static func all(of id: ObjectID, in image: Image) -> [StoredName] {
     if let schema = image.schemas[id] { return [.object(id), .schema(schema.name)] }
     if let function = image.functions[id], let schema = image.schemas[function.schemaID]?.name {
-      guard function.kind == "collation" else {
-        return [.object(id), .call(schema: schema, function.name), .call(schema: nil, function.name)]
+      guard function.name == function.shownName else {
+        return [.object(id), .member(schema: schema, function.shownName)]
       }
-      let name = function.name.dropFirst(FunctionDefinition.collationPrefix.count)
-      return [.object(id), .member(schema: schema, String(name))]
+      return [.object(id), .call(schema: schema, function.name), .call(schema: nil, function.name)]
     }
     let found = image.types[id].map { ($0.schemaID, $0.name) } ?? image.relation(id).map { ($0.schemaID, $0.name) }
     guard let (schemaID, name) = found, let schema = image.schemas[schemaID] else { return [] }

@@ -66,6 +66,7 @@ extension TypeDefinition {
           }
         }
       case .range(let subtype): $0.rangeSubtype = subtype.wire
+      case .multirange(let range): $0.multirangeOf = range.wire
       case .composite(let attributes):
         $0.composite = .with {
           $0.attributes = attributes.map { attribute in
@@ -94,6 +95,7 @@ extension TypeDefinition {
       kind = .composite(
         composite.attributes.map { CompositeForm.Attribute(name: $0.name, type: SQLType(wire: $0.type)) })
     case .rangeSubtype(let subtype): kind = .range(subtype: SQLType(wire: subtype))
+    case .multirangeOf(let range): kind = .multirange(of: SQLType(wire: range))
     case nil: throw .malformed("type \(wire.name) of an unknown kind")
     }
     self.init(

@@ -76,6 +76,15 @@ package nonisolated struct Kunlog_Metadata_V1_Type: Sendable {
     set {kind = .rangeSubtype(newValue)}
   }
 
+  /// The multirange of this range type. Since feature level 30.
+  package var multirangeOf: Kunlog_Metadata_V1_DataType {
+    get {
+      if case .multirangeOf(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_DataType()
+    }
+    set {kind = .multirangeOf(newValue)}
+  }
+
   /// Of a composite type: the scales of numeric ranges in its fields do not matter. Since feature level 29.
   package var comparesByValue: Bool = false
 
@@ -87,6 +96,8 @@ package nonisolated struct Kunlog_Metadata_V1_Type: Sendable {
     case composite(Kunlog_Metadata_V1_Type.Composite)
     /// A range type. Since feature level 30.
     case rangeSubtype(Kunlog_Metadata_V1_DataType)
+    /// The multirange of this range type. Since feature level 30.
+    case multirangeOf(Kunlog_Metadata_V1_DataType)
 
   }
 
@@ -258,7 +269,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Type"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{3}array_id\0\u{1}version\0\u{1}enumeration\0\u{1}domain\0\u{1}composite\0\u{3}compares_by_value\0\u{3}range_subtype\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{3}array_id\0\u{1}version\0\u{1}enumeration\0\u{1}domain\0\u{1}composite\0\u{3}compares_by_value\0\u{3}range_subtype\0\u{3}multirange_of\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -325,6 +336,19 @@ nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProto
           self.kind = .rangeSubtype(v)
         }
       }()
+      case 12: try {
+        var v: Kunlog_Metadata_V1_DataType?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .multirangeOf(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .multirangeOf(v)
+        }
+      }()
       default: break
       }
     }
@@ -371,9 +395,17 @@ nonisolated extension Kunlog_Metadata_V1_Type: SwiftProtobuf.Message, SwiftProto
     if self.comparesByValue != false {
       try visitor.visitSingularBoolField(value: self.comparesByValue, fieldNumber: 10)
     }
-    try { if case .rangeSubtype(let v)? = self.kind {
+    switch self.kind {
+    case .rangeSubtype?: try {
+      guard case .rangeSubtype(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
-    } }()
+    }()
+    case .multirangeOf?: try {
+      guard case .multirangeOf(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+    }()
+    default: break
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 

@@ -118,7 +118,7 @@ extension Planner {
   /// The cast that marks a literal which holds names; nil for other types.
   private func markingCast(_ type: SQLType, _ analyzer: Analyzer) -> String? {
     guard type.holdsLabels, let element = (type.elementType ?? type).entry else {
-      return (type.elementType ?? type).isRegistered ? "::" + type.displayName : nil
+      return (type.elementType ?? type).namesObjects ? "::" + type.displayName : nil
     }
     // The search path may hide a type of the schema `public`.
     let isPublic = element.displayName == quoteIdentifier(element.name)
@@ -128,7 +128,7 @@ extension Planner {
 
   /// The text that means the literal's value in every session; nil if the literal needs no change.
   private func storedText(of literal: Analyzer.Literal, _ analyzer: Analyzer) -> String? {
-    if literal.type.isRegistered { return storedName(literal.text, as: literal.type, analyzer) }
+    if literal.type.namesObjects { return storedName(literal.text, as: literal.type, analyzer) }
     if let element = literal.type.elementType, element.isRegistered {
       return try? ArrayText.text(ArrayText.parse(literal.text).mapped { storedName($0, as: element, analyzer) ?? $0 })
     }

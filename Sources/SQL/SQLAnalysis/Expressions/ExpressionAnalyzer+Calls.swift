@@ -21,8 +21,8 @@ extension ExpressionAnalyzer {
     if let value = try userAggregate(call, scope) { return value }
     if let value = try catalogMacro(call, scope) { return value }
     if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }
-    if let range = try SpecialCalls(analyzer: analyzer).userRange(call, scope) { return range }
     guard let name = call.name.last, isBuiltIn(call.name) else {
+      if let range = try SpecialCalls(analyzer: analyzer).userRange(call, scope) { return range }
       throw typing.noFunction(call, try all(call.arguments, scope).map(\.type))
     }
     if let value = try SpecialCalls(analyzer: analyzer).value(of: call, scope) { return value }
@@ -37,6 +37,7 @@ extension ExpressionAnalyzer {
     if let record = try analyzer.populatedRecord(call, scope) { return record }
     if name == "overlaps", call.arguments.count == 4 { return try overlaps(call, scope) }
     let signatures = catalog.functions(named: name)
+    if signatures.isEmpty, let range = try SpecialCalls(analyzer: analyzer).userRange(call, scope) { return range }
     if signatures.contains(where: { $0.kind == .aggregate }) {
       return try blanks.withoutLength(aggregate(name, signatures, call, scope))
     }
@@ -83,7 +84,7 @@ extension ExpressionAnalyzer {
       arguments += items
     }
     let types = arguments.map { $0.type.oid == SQLType.varchar.oid ? SQLType.text : $0.type }
-    let signatures = signatures + FunctionCatalog.forUserRanges(signatures, among: types)
+    let signatures = signatures + (planner.image.userRange(among: types)?.signatures(like: signatures) ?? [])
     let fitting = typing.candidates(signatures.filter { $0.kind == .function }, count: arguments.count)
     // `float8(x)`: a function with the name of a type is a cast.
     if fitting.isEmpty || !isExact(fitting, types), arguments.count == 1,

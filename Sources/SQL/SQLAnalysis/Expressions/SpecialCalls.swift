@@ -54,9 +54,9 @@ struct SpecialCalls: AnalyzerPart {
 
   /// A call of the constructor of a user's range type; nil for another call.
   func userRange(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
-    guard !planner.image.types.isEmpty, call.arguments.count > 1, let name = call.name.last,
-      catalog.functions(named: name).isEmpty, let type = try? typing.type(TypeName(name: call.name)),
-      case let constructors = FunctionCatalog.constructors(of: type), !constructors.isEmpty
+    guard !planner.image.types.isEmpty, let name = call.name.last,
+      let type = try? typing.type(TypeName(name: call.name)),
+      !type.hasDomain, let constructors = planner.image.userRange(among: [type])?.constructors(of: type)
     else { return nil }
     return try analyzer.expressions.plainCall(name, constructors, analyzer.expressions.all(call.arguments, scope), call)
   }

@@ -22,7 +22,8 @@ extension SQLType {
   func concreteRange(beside argument: SQLType) -> SQLType? {
     guard let name = argument.rangeForm?.name else { return nil }
     if argument.withoutDomain.definition != nil {
-      return entry?.name.hasSuffix("multirange") == true ? nil : argument.withoutDomain
+      let isMultirange = argument.withoutDomain.definition?.multirange != nil
+      return entry?.name.hasSuffix("multirange") == isMultirange ? argument.withoutDomain : nil
     }
     return .named(entry?.name.hasSuffix("multirange") == true ? name.dropLast("range".count) + "multirange" : name)
   }

@@ -106,9 +106,6 @@ extension Planner {
 extension FunctionDefinition {
   /// What a collation of users stands for.
   package var collation: TextCollation? { traits["collation"].flatMap { UInt16($0) }.map(TextCollation.init(oid:)) }
-
-  /// The name that SQL knows it by.
-  package var shownName: String { collation == nil ? name : String(name.dropFirst(Self.collationPrefix.count)) }
 }
 
 extension ExpressionAnalyzer {
@@ -119,7 +116,7 @@ extension ExpressionAnalyzer {
       return planner.image.available(known)
     }
     try analyzer.lookUp(schema: name.dropLast().last, at: location)
-    let stored = FunctionDefinition.collationPrefix + last
+    let stored = FunctionDefinition.prefix(of: "collation") + last
     var known = routines(named: name.dropLast() + [stored])
     if name.count == 1, analyzer.readsStoredText || known.isEmpty && analyzer.mayReadStoredText {
       known = planner.oldestCollation(named: stored).map { [$0] } ?? []

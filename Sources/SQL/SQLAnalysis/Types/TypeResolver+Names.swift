@@ -228,6 +228,7 @@ extension TypeResolver {
       analyzer.dependencies.registered[ObjectID(rawValue: schema)] =
         planner.image.schemas[ObjectID(rawValue: schema)]?.name
       return oid(schema)
+    case SQLType.regconfig.oid: return SearchConfigurations(analyzer: analyzer).oid(named: literal).map(oid)
     case SQLType.regrole.oid:
       let name = try qualifiedName(literal, at: location)[0]
       guard let role = planner.image.role(named: name) else {
@@ -242,8 +243,8 @@ extension TypeResolver {
   /// Adds the objects that such a literal, or an array of them, names to `ResolvedNames.constants`.
   func noteObjects(in literal: String, of type: SQLType) {
     let element = type.elementType ?? type
-    guard element.isRegistered else { return }
-    for case let name? in type.isRegistered ? [literal] : (try? ArrayText.parse(literal).texts) ?? [] {
+    guard element.namesObjects else { return }
+    for case let name? in type.namesObjects ? [literal] : (try? ArrayText.parse(literal).texts) ?? [] {
       guard case .constant(.integer(let number), _)? = try? registeredConstant(name, element, at: -1),
         let oid = UInt32(exactly: number), oid >= SQLType.firstUserOID || element.oid == SQLType.regnamespace.oid
       else { continue }

@@ -157,7 +157,9 @@ extension TypeResolver {
     }
     var call = TypedExpression.Call(signature: signature, arguments: coerced, type: result)
     if coerced.contains(where: \.type.isPadded) { call = try blanks.restored(in: call, from: arguments) }
-    return try LetterRules(analyzer: analyzer).applied(to: call, from: arguments)
+    call = try LetterRules(analyzer: analyzer).applied(to: call, from: arguments)
+    call.signature = SearchConfigurations(analyzer: analyzer).revised(call.signature, for: call.arguments)
+    return call
   }
 
   // MARK: - Operators
@@ -206,7 +208,7 @@ extension TypeResolver {
     var types: [SQLType]
     if let left {
       var signatures = catalog.infixOperators(named: symbol)
-      signatures += FunctionCatalog.forUserRanges(signatures, among: [left, right])
+      signatures += planner.image.userRange(among: [left, right])?.signatures(like: signatures) ?? []
       // An exact match may assume that an unknown operand has the other's type.
       let assumed = (left.oid == unknown ? right.oid : left.oid, right.oid == unknown ? left.oid : right.oid)
       if assumed.0 != unknown,

@@ -154,9 +154,13 @@ package struct TypeResolver: AnalyzerPart {
       return call(target.entry?.name ?? "cast", [expression], target.base, .inline(conversion))
     }
     if cast.implementation == .inline("$1") { return retyped(expression, target.base) }
+    let lookup =
+      target.base == .regconfig && source.category == .string
+      ? SearchConfigurations(analyzer: analyzer).input : nil
     let signature = FunctionSignature(
       kind: .function, name: target.entry?.name ?? "cast", argumentTypes: [source.base], resultType: target.base,
-      volatility: castVolatility(source, target), implementation: cast.implementation)
+      volatility: lookup == nil ? castVolatility(source, target) : .stable,
+      implementation: lookup ?? cast.implementation)
     return .call(TypedExpression.Call(signature: signature, arguments: [expression], type: target.base))
   }
 
@@ -241,7 +245,7 @@ package struct TypeResolver: AnalyzerPart {
       if let clock = ClockLiteral(literal, as: read) { analyzer.dependencies.clockLiteral = clock }
     }
     if analyzer.resolvedNames != nil { noteObjects(in: literal, of: target) }
-    if target.isRegistered, let name = try registeredConstant(literal, target, at: location) {
+    if target.namesObjects, let name = try registeredConstant(literal, target, at: location) {
       if case .constant(.integer(let number), _) = name, let oid = UInt32(exactly: number), oid >= SQLType.firstUserOID
       {
         if analyzer.context.depth == 0 { analyzer.notes.registeredTypes[oid] = target.base }

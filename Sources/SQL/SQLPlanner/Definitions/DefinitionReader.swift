@@ -74,8 +74,9 @@ package struct DefinitionReader {
     return columns
   }
 
-  package func condition(_ text: String, of table: TableDefinition, isPretty: Bool) -> Condition? {
-    guard let (analyzer, typed) = try? resolve(text, of: table) else { return nil }
+  /// - Parameter rows: `old` and `new` for the condition of a trigger.
+  package func condition(_ text: String, of table: TableDefinition, rows: [String] = [], isPretty: Bool) -> Condition? {
+    guard let (analyzer, typed) = try? resolve(text, of: table, rows: rows) else { return nil }
     // The analyzer may have replaced a call by the function's body, which the definition must not show.
     guard analyzer.dependencies.called.isEmpty else { return nil }
     // A dump has plain UUIDs, so only MySQL's own text keeps their order.
@@ -87,11 +88,11 @@ package struct DefinitionReader {
       }
     }
     for (showsAllCasts, quotesNumbers) in [(false, false), (true, false), (true, true)] {
-      var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: false)
+      var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: !rows.isEmpty)
       (writer.showsAllCasts, writer.quotesNumbers) = (showsAllCasts, quotesNumbers)
       writer.keepsInLists = keepsInLists
       guard (try? writer.write(typed)) != nil else { break }
-      if let same = try? resolve(writer.text, of: table).typed, same.flattened == typed.flattened {
+      if let same = try? resolve(writer.text, of: table, rows: rows).typed, same.flattened == typed.flattened {
         return Condition(text: writer.text, isCall: writer.isCall(typed))
       }
     }
@@ -99,13 +100,13 @@ package struct DefinitionReader {
   }
 
   private func resolve(
-    _ text: String, of table: TableDefinition
+    _ text: String, of table: TableDefinition, rows: [String] = []
   ) throws(SQLError) -> (analyzer: Analyzer, typed: TypedExpression) {
     let analyzer = Analyzer(
       planner: Planner(image: names.image, session: names.session, parse: parse), text: nil)
     (analyzer.clause, analyzer.purpose) = (.check, purpose)
     let scope = Scope(parent: nil)
-    _ = analyzer.writes.addWritten(table, alias: nil, scope)
+    for alias in rows.isEmpty ? [nil] : rows as [String?] { _ = analyzer.writes.addWritten(table, alias: alias, scope) }
     return (analyzer, try analyzer.expressions.analyze(analyzer.parseExpression(text), scope))
   }
 }

@@ -12,6 +12,11 @@ extension DefinitionWriter {
     let label = "::" + Self.name(of: type)
     guard !value.isNull else { return "NULL" + label }
     // An object has another oid after a dump and reload, so a name stays one even if its cast to a number was folded.
+    if type == .regconfig || type == .regdictionary, let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }),
+      let name = names.registeredName(oid, as: type)
+    {
+      return Quoting.literal(name) + label
+    }
     if type.isRegistered || [.oid, .int4, .int8].contains(type),
       let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }),
       let written = type.isRegistered ? type : analyzer.notes.registeredTypes[oid],
@@ -70,7 +75,8 @@ extension DefinitionWriter {
       text += ")"
     default:
       let takesAnyType = call.signature.argumentTypes.contains { $0.category == .pseudo }
-      let isConstructor = call.type.definition?.range?.name == call.signature.name
+      let isConstructor =
+        call.type.definition != nil && call.type.category == .range && call.type.entry?.name == call.signature.name
       try self.call(
         isConstructor ? call.type.displayName : Quoting.name(call.signature.name),
         takesAnyType ? call.arguments : call.arguments.map(withoutDomain))

@@ -6,7 +6,7 @@ enum JSONPathFunctions {
     ["", "_tz"].map { suffix in
       ScalarFunction("pg_jsonb_path_\(name)\(suffix)", -1) { a, context throws(SQLError) in
         let search = JSONPathSearch(
-          try JSONPath(a.text(1)), variables: a.count > 2 ? try a.json(2) : .object([]),
+          try context.jsonPath(a.text(1)), variables: a.count > 2 ? try a.json(2) : .object([]),
           zoned: suffix.isEmpty ? nil : context.conversion)
         return try result(name, search, a.json(0), isSilent: a.count > 3 && a.integer(3) != 0)
       }

@@ -69,16 +69,8 @@ enum NewerFunctions {
       }
       return .boolean(true)
     },
-    // The bytes, and the reversed polynomial.
-    ScalarFunction("pg_crc", 2) { a, _ throws(SQLError) in
-      var sum = UInt32.max
-      let polynomial = UInt32(a.integer(1))
-      for byte in a.blob(0) {
-        sum ^= UInt32(byte)
-        for _ in 0..<8 { sum = sum & 1 == 0 ? sum >> 1 : sum >> 1 ^ polynomial }
-      }
-      return .integer(Int64(~sum))
-    },
+    ScalarFunction("pg_crc32", 1) { a, _ in .integer(Int64(CyclicChecksum.crc32.of(a.blob(0)))) },
+    ScalarFunction("pg_crc32c", 1) { a, _ in .integer(Int64(CyclicChecksum.crc32c.of(a.blob(0)))) },
     ScalarFunction("pg_bytes_reverse", 1) { a, _ throws(SQLError) in .blob(a.blob(0).reversed()) },
     ScalarFunction("pg_hash_extended", 2) { a, _ throws(SQLError) in
       .integer(Int64(bitPattern: JenkinsHash.of(Array(a.text(0).utf8), seed: UInt64(bitPattern: a.integer(1)))))

@@ -100,7 +100,7 @@ enum SQLJSONFunctions {
     ScalarFunction("pg_sql_json_table", -1) { a, context throws(SQLError) in
       var paths: [(depth: Int64, path: JSONPath)] = []
       for place in stride(from: 4, to: a.count, by: 2) {
-        paths.append((a.integer(place), try JSONPath(a.text(place + 1))))
+        paths.append((a.integer(place), try context.jsonPath(a.text(place + 1))))
       }
       let (variables, moments) = (try a.json(2), try a.array(3).texts)
       var (rows, row) = ([String?](), [String?](repeating: nil, count: 2 * paths.count))
@@ -136,7 +136,8 @@ enum SQLJSONFunctions {
     ScalarFunction("pg_sql_json_" + name, 11, isStrict: false) { a, context throws(SQLError) in
       guard !a.isNull(0), !a.isNull(1) else { return .null }
       let search = JSONPathSearch(
-        try JSONPath(a.text(1)), variables: try a.json(2), moments: try a.array(3).texts, zoned: context.conversion)
+        try context.jsonPath(a.text(1)), variables: try a.json(2), moments: try a.array(3).texts,
+        zoned: context.conversion)
       let (items, failure) = try search.items(in: a.json(0))
       do throws(SQLError) {
         if let failure, name != "exists" || search.exists(count: items.count, failure) == nil { throw failure }

@@ -6,9 +6,13 @@ enum TextSearchFunctions {
   static let all: [ScalarFunction] = documents + vectors + queries + matches + trigrams + fuzzy + rows
 
   private static let documents: [ScalarFunction] = [
-    ScalarFunction("pg_ts_configuration", 0) { _, context throws(SQLError) in
-      .int(Int(try context.conversion.search.language().oid))
+    ScalarFunction("pg_ts_configuration", -1) { a, context throws(SQLError) in
+      let name = context.conversion.search.configuration
+      if a.count > 0, let own = SearchConfigurationList(text: a.text(0)).oid(named: name) { return .int(Int(own)) }
+      return .int(Int(try SearchLanguage.named(name).oid))
     },
+    // A configuration together with users' definitions: see `SearchConfigurations`.
+    ScalarFunction("pg_ts_defined", 2) { a, _ in .text("\(a.integer(0))\(a.text(1))") },
     ScalarFunction("pg_to_tsvector", 2) { a, context throws(SQLError) in
       .text(try context.analyzer(a).vector([a.text(1)]).text)
     },
@@ -47,7 +51,7 @@ enum TextSearchFunctions {
         let plain = try unaccented(a)
         return plain == a.text(1) ? .null : .text(ArrayText.text([plain]))
       }
-      return .text(try lexemes(Array(a.utf8(1))[...], TextAnalyzer(language), in: language))
+      return .text(try lexemes(Array(a.utf8(1))[...], TextAnalyzer(SearchConfiguration(language)), in: language))
     },
     ScalarFunction("pg_unaccent", 2) { a, _ throws(SQLError) in .text(try unaccented(a)) },
     ScalarFunction("pg_unaccent_exactly", 2) { a, _ throws(SQLError) in .text(try unaccented(a, isExact: true)) },
@@ -278,15 +282,21 @@ enum TextSearchFunctions {
         tokenizer.tokens.map { [String($0.kind.rawValue), String(decoding: tokenizer.bytes[$0.range], as: UTF8.self)] })
     },
     ScalarFunction("pg_ts_debug", 2) { a, context throws(SQLError) in
-      let (analyzer, tokenizer) = (try context.analyzer(a), Tokenizer(a.text(1), isInCLocale: a.integer(0) < 0))
+      let analyzer = try context.analyzer(a)
+      let tokenizer = Tokenizer(a.text(1), isInCLocale: analyzer.isInCLocale)
       return records(
         try tokenizer.tokens.map { token throws(SQLError) -> [String?] in
-          let word = tokenizer.bytes[token.range]
-          let head: [String?] = [token.kind.alias, token.kind.summary, String(decoding: word, as: UTF8.self)]
-          guard let language = token.kind.language(in: analyzer.language) else { return head + ["{}", nil, nil] }
-          return head + [
-            "{\(language.dictionary.oid)}", "\(language.dictionary.oid)", try lexemes(word, analyzer, in: language),
-          ]
+          let (word, asked) = (tokenizer.bytes[token.range], analyzer.configuration.dictionaries[token.kind] ?? [])
+          let text = String(decoding: word, as: UTF8.self)
+          let head: [String?] = [token.kind.alias, token.kind.summary, text, ArrayText.text(asked.map { "\($0)" })]
+          for oid in asked {
+            if let language = SearchLanguage.all.first(where: { $0.dictionary.oid == oid }) {
+              return head + ["\(oid)", try lexemes(word, analyzer, in: language)]
+            }
+            let plain = try Transliteration.unaccented(text, isExact: true)
+            if plain != text { return head + ["\(oid)", ArrayText.text([plain])] }
+          }
+          return head + [nil, nil]
         })
     },
   ]
@@ -295,13 +305,15 @@ enum TextSearchFunctions {
 extension SessionContext {
   /// For the configuration that the first argument names.
   fileprivate func analyzer(_ a: SQLiteArguments) throws(SQLError) -> TextAnalyzer {
+    if let lastAnalyzer, lastAnalyzer.argument == a[0] { return lastAnalyzer.analyzer }
+    let list = a[0].textValue
+    let number = list.map { Int64($0.prefix { $0 != ";" }) ?? 0 } ?? a.integer(0)
     // The planner negates the configuration in a database with the C locale.
-    let (oid, isInCLocale) = (Int64(clamping: a.integer(0).magnitude), a.integer(0) < 0)
-    if let lastAnalyzer, lastAnalyzer.language.oid == oid, lastAnalyzer.isInCLocale == isInCLocale {
-      return lastAnalyzer
-    }
-    let analyzer = TextAnalyzer(try .of(oid: oid), isInCLocale: isInCLocale)
-    lastAnalyzer = analyzer
+    let oid = Int64(clamping: number.magnitude)
+    let own = list.flatMap { SearchConfigurationList(text: $0).configuration(oid) }
+    let configuration = if let own { own } else { try SearchConfiguration(.of(oid: oid)) }
+    let analyzer = TextAnalyzer(configuration, isInCLocale: number < 0)
+    lastAnalyzer = (a[0], analyzer)
     return analyzer
   }
 

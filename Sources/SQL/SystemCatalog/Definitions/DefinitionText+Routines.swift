@@ -34,7 +34,12 @@ extension DefinitionText {
     }
     if !tables.isEmpty { words += ["REFERENCING"] + tables }
     words.append("FOR EACH " + trigger.kind.level)
-    if !trigger.condition.isEmpty { words.append("WHEN (\(trigger.condition))") }
+    if !trigger.condition.isEmpty {
+      let worded = image.tables[attachment.parentID].flatMap {
+        reader.condition(trigger.condition, of: $0, rows: ["old", "new"], isPretty: isPretty)
+      }
+      words.append("WHEN (\(worded?.text ?? trigger.condition))")
+    }
     return (words + [action(trigger)]).joined(separator: " ")
   }
 

@@ -172,6 +172,11 @@ package enum CatalogFunctions {
       guard let name = arguments.first?.textValue else { return arguments.first ?? .null }
       return .oid(try RelationNames.oid(name, view.names))
     },
+    PlannerFunctions.configurationInput: { view, arguments throws(SQLError) in
+      guard let name = arguments.first?.textValue else { return .null }
+      if let oid = UInt32(name) ?? view.names.searchConfiguration(named: name)?.id.rawValue { return .oid(oid) }
+      return .oid(try SearchLanguage.named(name).oid)
+    },
     "pg_catalog_regclass_out": { view, arguments in
       guard let oid = oid(arguments) else { return .null }
       return .text(oid == 0 ? "-" : view.names.displayName(oid) ?? String(oid))

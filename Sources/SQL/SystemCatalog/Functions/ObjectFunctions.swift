@@ -32,7 +32,7 @@ struct ObjectFunctions {
     "collation_is_visible": { $0.userVisibility ?? $0.visibility(among: $0.catalog.collations()) },
     "opclass_is_visible": { $0.visibility(among: $0.catalog.operatorClasses()) },
     "opfamily_is_visible": { $0.visibility(among: $0.catalog.operatorFamilies()) },
-    "ts_config_is_visible": { $0.visibility(among: $0.catalog.searchConfigurations()) },
+    "ts_config_is_visible": { $0.userVisibility ?? $0.visibility(among: $0.catalog.searchConfigurations()) },
     "ts_dict_is_visible": { $0.visibility(among: $0.catalog.searchDictionaries()) },
     "ts_parser_is_visible": { $0.visibility(among: $0.catalog.searchParsers()) },
     "ts_template_is_visible": { $0.visibility(among: $0.catalog.searchTemplates()) },

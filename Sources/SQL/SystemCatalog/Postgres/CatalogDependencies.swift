@@ -20,7 +20,7 @@ package struct CatalogDependencies: CatalogPart {
   }
 
   func dependencies() -> [CatalogRow] {
-    ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
+    ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + partsOfExtensions()
       + typesOfRoutines() + parentsAndRules() + columnsOfStatistics() + needsOfDefinitions() + functionsOfTables()
       + clonedTriggers() + indexesOfConstraints()
       + relationsOfDomainsAndRoutines().map { user, relation in
@@ -119,6 +119,14 @@ package struct CatalogDependencies: CatalogPart {
   }
 
   /// Dumps leave these out: CREATE EXTENSION makes them.
+  private func partsOfExtensions() -> [CatalogRow] {
+    PostgresCatalog(objects).unaccent.flatMap { installed in
+      [(3600, SearchLanguage.unaccentOID), (3764, PostgresCatalog.unaccentTemplate)].map {
+        row(($0, $1, 0), on: (CatalogOID.extensionCatalog, installed.id.rawValue, 0), "e")
+      }
+    } + typesOfExtensions()
+  }
+
   private func typesOfExtensions() -> [CatalogRow] {
     image.extensions.values.sorted { $0.id < $1.id }.flatMap { installed in
       TypeTable.entries.filter { $0.elementOID == 0 && image.belongs(SQLType(oid: $0.oid), to: installed) }.map {

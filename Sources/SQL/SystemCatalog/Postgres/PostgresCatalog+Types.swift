@@ -85,10 +85,11 @@ extension PostgresCatalog {
         row(SQLType.named($0.range.name)?.oid ?? 0, $0.range.subtype, multirange: .oid(entry.oid))
       }
     }
-    // The ranges of users have no multiranges. With NULL, pg_dump names none.
     return builtIn
       + objects.definedTypes.compactMap { type in
-        if case .range(let subtype) = type.kind { row(type.id.rawValue, subtype, multirange: .null) } else { nil }
+        guard case .range(let subtype) = type.kind else { return nil }
+        return row(
+          type.id.rawValue, subtype, multirange: image.multirange(of: type.id).map { .oid($0.id.rawValue) } ?? .null)
       }
   }
 

@@ -27,7 +27,7 @@ struct CreateStatements: CatalogPart {
     return String(text.definition(of: function).dropLast())
   }
 
-  /// Of an operator, a cast or a collation.
+  /// Of an object that is only kept like a function.
   private func creation(ofSpecial function: FunctionDefinition) -> String {
     let (traits, types) = (function.traits, function.arguments.map { names.name(ofType: $0.type) })
     let called = traits["function"].map { trait in
@@ -44,11 +44,26 @@ struct CreateStatements: CatalogPart {
         separator: ", ")
       return
         "CREATE OPERATOR \(Quoting.name(names.schemaName(function.schemaID))).\(function.name) (function = \(called ?? ""), \(operands))"
+    case FunctionDefinition.searchKind: return creation(ofConfiguration: function)
     default:
       return
         "CREATE COLLATION \(name(function.shownName, in: function.schemaID)) (provider = \(traits["provider"] ?? ""), "
         + "locale = \(Quoting.literal(traits["locale"] ?? "")), deterministic = \(function.collation?.isFolded != true))"
     }
+  }
+
+  private func creation(ofConfiguration function: FunctionDefinition) -> String {
+    let head = "TEXT SEARCH CONFIGURATION \(name(function.shownName, in: function.schemaID))"
+    let mappings = TokenKind.allCases.compactMap { kind in
+      function.searchConfiguration?.dictionaries[kind].map { oids in
+        let list = oids.map { oid in
+          names.registeredName(oid, as: .regdictionary) ?? SearchLanguage.dictionaries.first { $0.oid == oid }?.name
+            ?? ""
+        }
+        return ";\nALTER \(head) ADD MAPPING FOR \(Quoting.name(kind.alias)) WITH \(list.joined(separator: ", "))"
+      }
+    }
+    return "CREATE \(head) (PARSER = pg_catalog.\"default\")" + mappings.joined()
   }
 
   private func creation(ofAggregate function: FunctionDefinition) -> String {
@@ -85,7 +100,8 @@ struct CreateStatements: CatalogPart {
       separator: function.kind == "cast" ? " AS " : ", ")
     switch function.kind {
     case "cast": return ("CAST", "(\(types))")
-    case "collation": return ("COLLATION", name(function.shownName, in: function.schemaID))
+    case "collation", FunctionDefinition.searchKind:
+      return (function.kind.uppercased(), name(function.shownName, in: function.schemaID))
     case "operator":
       let schema = Quoting.name(names.schemaName(function.schemaID))
       return ("OPERATOR", "\(schema).\(function.name) (\(function.inputs.count == 1 ? "NONE, " : "")\(types))")
@@ -154,7 +170,12 @@ struct CreateStatements: CatalogPart {
     switch type.kind {
     case .enumeration(let labels):
       return head + "ENUM (\(labels.map { Quoting.literal($0.name) }.joined(separator: ", ")))"
-    case .range(let subtype): return head + "RANGE (subtype = \(typeName(subtype)))"
+    case .range(let subtype):
+      let multirange = image.multirange(of: type.id).map {
+        ", multirange_type_name = \(name($0.name, in: $0.schemaID))"
+      }
+      return head + "RANGE (subtype = \(typeName(subtype))\(multirange ?? ""))"
+    case .multirange: return ""
     case .composite(let attributes):
       return head + "(\(attributes.map { "\(Quoting.name($0.name)) \(typeName($0.type))" }.joined(separator: ", ")))"
     case .domain(let domain):

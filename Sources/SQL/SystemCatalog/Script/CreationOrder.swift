@@ -56,7 +56,7 @@ struct CreationOrder {
   private static func rank(_ object: CatalogObject) -> Int {
     switch object {
     case .extension: 0
-    case .function(let function) where function.kind == "collation": 1
+    case .function(let function) where ["collation", FunctionDefinition.searchKind].contains(function.kind): 1
     case .function(let function) where function.kind == "cast": 2
     default: 3
     }

@@ -66,6 +66,8 @@ struct PartStatements: CatalogPart {
       guard create.incomplete.contains(view.id) else { return created(["CREATE " + create.definition(of: view)]) }
       return created([create.placeholder(for: view)], later: ["CREATE OR REPLACE " + create.definition(of: view)])
     case .function(let function): return created([create.creation(of: function)])
+    // Its range type makes it.
+    case .type(let type) where type.rangeID != nil: return created([], later: [])
     case .type(let type): return created([create.creation(of: type)], later: create.completion(of: type))
     case .extension(let installed):
       return created([

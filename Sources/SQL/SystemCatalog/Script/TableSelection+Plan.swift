@@ -178,6 +178,8 @@ extension TableSelection {
     switch function.kind {
     case "cast": return "SELECT oid FROM pg_cast WHERE true" + matching(["castsource", "casttarget"])
     case "collation": return "SELECT oid FROM pg_collation WHERE collname = \(name) AND collnamespace = \(namespace)"
+    case FunctionDefinition.searchKind:
+      return "SELECT oid FROM pg_ts_config WHERE cfgname = \(name) AND cfgnamespace = \(namespace)"
     case "operator":
       return "SELECT oid FROM pg_operator WHERE oprname = \(name) AND oprnamespace = \(namespace)"
         + matching(["oprleft", "oprright"].suffix(function.inputs.count))

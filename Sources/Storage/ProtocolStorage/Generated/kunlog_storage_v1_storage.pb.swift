@@ -2449,6 +2449,12 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._featureLevel = newValue}
   }
 
+  /// The major version of its ICU library; 0: an older node.
+  package var icuVersion: UInt32 {
+    get {_storage._icuVersion}
+    set {_uniqueStorage()._icuVersion = newValue}
+  }
+
   /// Tablets that serve no statements, because logged changes could not be applied to them.
   package var setAsideTabletIds: [UInt64] {
     get {_storage._setAsideTabletIds}
@@ -5890,7 +5896,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{1}scans\0\u{3}wanted_tablet_ids\0\u{3}effective_index\0\u{3}held_metadata_index\0\u{4}\u{2}loop_microseconds\0\u{3}microseconds_per_core\0\u{2}\u{9}mysql\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0\u{3}slot_lag_bytes\0\u{3}archived_metadata_indexes\0\u{1}scans\0\u{3}wanted_tablet_ids\0\u{3}effective_index\0\u{3}held_metadata_index\0\u{4}\u{2}loop_microseconds\0\u{3}microseconds_per_core\0\u{3}icu_version\0\u{2}\u{8}mysql\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -5909,6 +5915,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _diskFreeBytes: UInt64 = 0
     var _diskTotalBytes: UInt64 = 0
     var _featureLevel: UInt32 = 0
+    var _icuVersion: UInt32 = 0
     var _setAsideTabletIds: [UInt64] = []
     var _awaitedNodeIds: [UInt64] = []
     var _slotLagBytes: Dictionary<String,UInt64> = [:]
@@ -5946,6 +5953,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _diskFreeBytes = source._diskFreeBytes
       _diskTotalBytes = source._diskTotalBytes
       _featureLevel = source._featureLevel
+      _icuVersion = source._icuVersion
       _setAsideTabletIds = source._setAsideTabletIds
       _awaitedNodeIds = source._awaitedNodeIds
       _slotLagBytes = source._slotLagBytes
@@ -6001,6 +6009,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 28: try { try decoder.decodeSingularUInt64Field(value: &_storage._heldMetadataIndex) }()
         case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._loopMicroseconds) }()
         case 31: try { try decoder.decodeSingularUInt64Field(value: &_storage._microsecondsPerCore) }()
+        case 32: try { try decoder.decodeSingularUInt32Field(value: &_storage._icuVersion) }()
         case 40: try { try decoder.decodeSingularMessageField(value: &_storage._mysql) }()
         default: break
         }
@@ -6092,6 +6101,9 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if _storage._microsecondsPerCore != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._microsecondsPerCore, fieldNumber: 31)
       }
+      if _storage._icuVersion != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._icuVersion, fieldNumber: 32)
+      }
       try { if let v = _storage._mysql {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 40)
       } }()
@@ -6120,6 +6132,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._diskFreeBytes != rhs_storage._diskFreeBytes {return false}
         if _storage._diskTotalBytes != rhs_storage._diskTotalBytes {return false}
         if _storage._featureLevel != rhs_storage._featureLevel {return false}
+        if _storage._icuVersion != rhs_storage._icuVersion {return false}
         if _storage._setAsideTabletIds != rhs_storage._setAsideTabletIds {return false}
         if _storage._awaitedNodeIds != rhs_storage._awaitedNodeIds {return false}
         if _storage._slotLagBytes != rhs_storage._slotLagBytes {return false}

@@ -383,7 +383,7 @@ final class StorageService {
     return .with {
       setSpace(&$0)
       completeStatus(&$0)
-      $0.featureLevel = FeatureLevel.current
+      ($0.featureLevel, $0.icuVersion) = (FeatureLevel.current, configuration.icuVersion)
       $0.shardID = configuration.shardID.rawValue
       $0.nodeID = configuration.nodeID.rawValue
       $0.role = status.role

@@ -27,6 +27,8 @@ package struct StorageStatus: Sendable, Hashable {
   package var space: DiskSpace?
   /// The newest feature level that its program supports; nil: below 3.
   package var featureLevel: UInt32?
+  /// The major version of its ICU library; nil: unknown.
+  package var icuVersion: UInt32?
   /// Tablets that serve no statements, because logged changes conflict with them.
   package var setAside: [TabletID]
   /// Tablets that it still has to fetch from another replica.
@@ -50,6 +52,7 @@ package struct StorageStatus: Sendable, Hashable {
       metadataIndex: wire.metadataIndex, tablets: wire.tablets, sizeBytes: wire.sizeBytes,
       openTransactions: Int(wire.openTransactions), space: DiskSpace(wire),
       featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel,
+      icuVersion: wire.icuVersion == 0 ? nil : wire.icuVersion,
       setAside: wire.setAsideTabletIds.map { TabletID(rawValue: $0) },
       wantedTablets: wire.wantedTabletIds.map { TabletID(rawValue: $0) },
       awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) }, slotLagBytes: wire.slotLagBytes,

@@ -109,21 +109,16 @@ enum StringFunctions {
   }
 
   /// With two arguments, the first is the checksum of the preceding bytes.
-  private static func checksum(_ name: String, polynomial: UInt32) -> [MySQLFunction] {
+  private static func checksum(_ kind: CyclicChecksum) -> [MySQLFunction] {
     ["b>i", "ib>i"].map { signature in
-      MySQLFunction(name, signature) { a in
-        var sum = ~UInt32(truncatingIfNeeded: a.count > 1 ? a.integer(0) : 0)
-        for byte in a.bytes(a.count > 1 ? 1 : 0) {
-          sum ^= UInt32(byte)
-          for _ in 0..<8 { sum = sum & 1 == 0 ? sum >> 1 : sum >> 1 ^ polynomial }
-        }
-        return StoredValue(~sum)
+      MySQLFunction("\(kind)", signature) { a in
+        StoredValue(kind.of(a.bytes(a.count - 1), after: UInt32(truncatingIfNeeded: a.count > 1 ? a.integer(0) : 0)))
       }
     }
   }
 
   private static let digests: [MySQLFunction] =
-    checksum("crc32", polynomial: 0xedb8_8320) + checksum("crc32c", polynomial: 0x82f6_3b78) + [
+    checksum(.crc32) + checksum(.crc32c) + [
       MySQLFunction("sha2", "bi>t", acceptsNull: true) { a in
         let (bytes, bits) = (a.bytes(0), a.integer(1))
         guard !a[0].isNull, [0, 224, 256, 384, 512].contains(bits) else { return .null }

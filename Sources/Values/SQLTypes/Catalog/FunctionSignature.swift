@@ -90,6 +90,8 @@ package final class FunctionSignature: Sendable, Hashable {
 
   /// `FeatureLevel.textSearch`.
   package static let textSearchLevel: UInt32 = 17
+  /// `FeatureLevel.postgreSQL18`.
+  static let postgreSQL18Level: UInt32 = 30
 
   package init(
     kind: FunctionKind, name: String, argumentTypes: [SQLType], isVariadic: Bool = false, resultType: SQLType,

@@ -9,16 +9,10 @@
 package enum FunctionTableReader {
   /// The signatures of all tables.
   static func standardFunctions() -> [FunctionSignature] {
-    var all = ComparisonOperators.signatures()
-    for (level, tables) in [
-      (0, standardTables), (FunctionSignature.textSearchLevel, laterTables), (30, halfVectorTables),
-    ] {
-      for (kind, table) in tables {
-        for line in table.split(separator: "\n") where !line.hasPrefix("--") {
-          all.append(signature(kind, line, featureLevel: level))
-        }
-      }
-    }
+    let all =
+      ComparisonOperators.signatures() + signatures(standardTables)
+      + signatures(laterTables, featureLevel: FunctionSignature.textSearchLevel)
+      + signatures(halfVectorTables, featureLevel: FunctionSignature.postgreSQL18Level)
     return all + castFunctions(besides: all)
   }
 
@@ -90,6 +84,15 @@ package enum FunctionTableReader {
 
   private static var halfVectorTables: [(FunctionKind, String)] {
     [(.function, HalfVectorTable.functions), (.infixOperator, HalfVectorTable.operators)]
+  }
+
+  /// Parses tables whose functions came with one feature level.
+  package static func signatures(_ tables: [(FunctionKind, String)], featureLevel: UInt32 = 0) -> [FunctionSignature] {
+    tables.flatMap { kind, table in
+      table.split(separator: "\n").filter { !$0.hasPrefix("--") }.map {
+        signature(kind, $0, featureLevel: featureLevel)
+      }
+    }
   }
 
   /// Parses one line of a table.

@@ -67,6 +67,8 @@ package struct Multirange: Sendable {
 package struct MultirangeForm: TypeForm {
   package let range: RangeForm
 
+  package init(_ range: RangeForm) { self.range = range }
+
   package var typtype: String { "m" }
   package var storedType: SQLType { .bytea }
 

@@ -1,4 +1,4 @@
-/// A text search configuration, and the dictionary of its language. Tablets store the oids, so they never change.
+/// A built-in text search configuration, and the dictionary of its language. Tablets store the oids, so they never change.
 package struct SearchLanguage: Sendable, Equatable {
   package let name: String
   package let oid: UInt32
@@ -27,7 +27,10 @@ package struct SearchLanguage: Sendable, Equatable {
   /// - Throws: 42704.
   package static func of(oid: Int64) throws(SQLError) -> SearchLanguage {
     guard let found = all.first(where: { $0.oid == oid }) else {
-      throw SQLError(.undefinedObject, "text search configuration with OID \(oid) does not exist")
+      throw SQLError(
+        .undefinedObject, "text search configuration with OID \(oid) does not exist",
+        hint: oid < SQLType.firstUserOID ? nil : "An index or a check knows only older configurations. Create it again."
+      )
     }
     return found
   }
@@ -51,13 +54,20 @@ package struct SearchSettings: Sendable {
   private let values: [Substring]
 
   /// - Parameter text: the values with blanks between them; empty: the defaults.
-  init(_ text: String) { values = text.isEmpty ? [] : text.split(separator: " " as Character) }
+  init(_ text: String) {
+    // The name of a configuration may have blanks itself.
+    let (words, numbers) = (
+      text.split(separator: " " as Character, omittingEmptySubsequences: false), Self.defaults.count - 1
+    )
+    values = text.isEmpty ? [] : [words.dropLast(numbers).joined(separator: " ")[...]] + words.suffix(numbers)
+  }
 
   private func value(_ place: Int) -> String {
     place < values.count ? String(values[place]) : Self.defaults[place].value
   }
 
-  package func language() throws(SQLError) -> SearchLanguage { try .named(value(0)) }
+  /// The name of the default configuration, with its schema.
+  package var configuration: String { value(0) }
 
   /// - Parameter measure: 0 for `similarity`, 1 for `word_similarity`, 2 for `strict_word_similarity`.
   package func threshold(_ measure: Int) -> Double { Double(value(1 + min(max(measure, 0), 2))) ?? 1 }

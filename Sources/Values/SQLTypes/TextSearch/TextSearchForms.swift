@@ -119,7 +119,7 @@ extension BinaryFields {
   }
 }
 
-/// `regconfig` and `regdictionary`. There are only built-in objects, so shards know their names too.
+/// `regconfig` and `regdictionary`. Shards know the names of the built-in objects, and only compute nodes those of users.
 struct SearchObjectForm: TypeForm {
   let isDictionary: Bool
 
@@ -127,19 +127,26 @@ struct SearchObjectForm: TypeForm {
 
   func parse(_ text: String, _ context: ConversionContext) throws(SQLError) -> StoredValue {
     if let number = UInt32(text) { return .integer(Int64(number)) }
-    let written = trimSpaces(String(text.split(separator: ".").last ?? ""))
-    let name = written.hasPrefix("\"") ? String(written.dropFirst().dropLast()) : lowercaseASCII(written)
-    guard let oid = names.first(where: { $0.name == name })?.oid else {
+    if !isDictionary, context.hasCatalog, let own = try? context.findObject(.regconfig, text, false) {
+      return .integer(Int64(own))
+    }
+    let parts = text.split(separator: ".").map { part in
+      let written = trimSpaces(String(part))
+      return written.hasPrefix("\"") ? String(written.dropFirst().dropLast()) : lowercaseASCII(written)
+    }
+    guard let oid = names.first(where: { $0.name == parts.last })?.oid else {
       throw SQLError(
-        .undefinedObject, "text search \(isDictionary ? "dictionary" : "configuration") \"\(name)\" does not exist",
-        hint: "pg_ts_\(isDictionary ? "dict" : "config") lists those that are built in.")
+        .undefinedObject,
+        "text search \(isDictionary ? "dictionary" : "configuration") \"\(parts.joined(separator: "."))\" does not exist",
+        hint: "pg_ts_\(isDictionary ? "dict" : "config") lists them.")
     }
     return .integer(Int64(oid))
   }
 
   func text(_ value: StoredValue, _ context: ConversionContext) -> String {
-    let oid = value.integerValue ?? 0
-    return names.first { $0.oid == oid }?.name ?? String(oid)
+    let oid = UInt32(truncatingIfNeeded: value.integerValue ?? 0)
+    return context.nameObject(isDictionary ? .regdictionary : .regconfig, oid) ?? names.first { $0.oid == oid }?.name
+      ?? String(oid)
   }
 
   func encode(_ value: StoredValue, _ context: ConversionContext) -> [UInt8] {

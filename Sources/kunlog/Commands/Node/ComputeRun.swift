@@ -82,12 +82,15 @@ struct ComputeRun: RoleCommand {
     configuration.mysql = try mysql.map(Endpoint.init).map { ($0.host, $0.port) }
     configuration.metadataEndpointsFile = data + "/meta-nodes"
     try? FileSystem.createDirectory(data)
-    try await NodeProcess.run(node, launch, role: "compute") { [configuration] fail in
+    try await NodeProcess.run(node, launch, role: "compute") { [configuration, tls = node.tls] fail in
       let compute = ComputeNode(configuration)
       compute.onFailure = fail
       var role = NodeRole(
         server: compute.server, drain: { await compute.drain(seconds: Int(stopping.drainSeconds)) },
-        start: { try await compute.start() }, stop: { await compute.stop() },
+        start: {
+          try await compute.start()
+          if loop == 0 { ICUCheck.begin(tls: tls, image: { compute.metadata.image }, fail: fail) }
+        }, stop: { await compute.stop() },
         failureCode: { compute.isRemoved ? removedExitCode : 1 },
         monitoring: MonitoringSource(metrics: { compute.metrics }, unreadiness: { compute.checkReadiness() }))
       role.monitoring.further = { await compute.metricsOfFurtherLoops() }

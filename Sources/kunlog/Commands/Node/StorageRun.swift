@@ -97,7 +97,7 @@ struct StorageRun: RoleCommand {
         $0.mayBegin = mayBegin
         $0.raft.failoverTimeoutMilliseconds = timeout ?? 0
       })
-    configuration.listenHost = try node.place.listening().host
+    (configuration.listenHost, configuration.icuVersion) = (try node.place.listening().host, ICUCheck.ownVersion)
     let endpoints = try MetadataEndpoint.list(metadata)
     let name = node.name
     try await NodeProcess.run(node, launch, role: "storage") { [configuration, tls = node.tls] fail in
@@ -120,6 +120,7 @@ struct StorageRun: RoleCommand {
           client.start()
           if let wrapper { try await wrapper.start() } else { try await storage.start() }
           copy.start()
+          ICUCheck.begin(tls: tls, image: { client.image }, fail: fail)
         },
         stop: {
           await copy.flush()
