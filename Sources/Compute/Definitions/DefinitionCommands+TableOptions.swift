@@ -26,9 +26,13 @@ extension DefinitionCommands {
     let namesGroup = seen.contains(TableDefinition.groupOption)
     let others = namesClass && !namesGroup ? session.image.counterparts(of: table) : []
     for other in others { try session.catalog.checkOwner(of: .table(other)) }
-    let events = try await session.append([
-      .setTableOptions(table.id, set: set, reset: Set(statement.reset.map(\.name)))
-    ])
+    var reset = Set(statement.reset.map(\.name))
+    if session.image.featureLevel >= FeatureLevel.postgreSQL18 {
+      let kept = table.ordered(table.options).map(\.key).filter { !seen.contains($0) }
+      set[TableDefinition.orderOption] = TableDefinition.order(of: kept + statement.set.map(\.name))
+      if set[TableDefinition.orderOption] == nil { reset.insert(TableDefinition.orderOption) }
+    }
+    let events = try await session.append([.setTableOptions(table.id, set: set, reset: reset)])
     if let group = set[TableDefinition.groupOption], isApartFromGroup(table) {
       notice("the manager brings table group \"\(group)\" together", hint: "kunlog migration list shows the moves.")
     }
@@ -49,6 +53,9 @@ extension DefinitionCommands {
 
   /// The value of a table's option as text.
   func value(of option: DefinitionOption, at place: Int?) throws(SQLError) -> String {
+    guard option.name != TableDefinition.orderOption else {
+      throw SQLError(.invalidParameterValue, "unrecognized parameter \"\(option.name)\"", position: place)
+    }
     let value = option.value.text
     let needsValue = !TableDefinition.heapOptions.contains(option.name)
     guard !value.isEmpty || !needsValue else {

@@ -263,6 +263,9 @@ extension DefinitionCommands {
         throw SQLError(.invalidParameterValue, "unrecognized parameter \"\(option.name)\"", position: place)
       }
     }
+    if session.image.featureLevel >= FeatureLevel.postgreSQL18 {
+      draft.options[TableDefinition.orderOption] = TableDefinition.order(of: options.map(\.name))
+    }
   }
 
   // MARK: Columns

@@ -167,6 +167,9 @@ struct RoutineCommands {
     guard Set(definition.options.map(\.name)).count == definition.options.count else {
       throw SQLError(.syntaxError, "conflicting or redundant options")
     }
+    let isUnaccent =
+      definition.options.contains { $0.value == .names(FunctionDefinition.unaccentInC) }
+      && definition.options.contains { $0.name == "language" && $0.text.lowercased() == "c" }
     for option in definition.options {
       let value = option.text
       guard !function.isProcedure || ["as", "language", "security", "name", "schema", "owner"].contains(option.name)
@@ -176,7 +179,12 @@ struct RoutineCommands {
       switch option.name {
       case "as" where definition.standardBody != nil:
         throw SQLError(.invalidFunctionDefinition, "duplicate function body specified")
+      case "as" where isUnaccent:
+        (function.body, function.traits["symbol"]) = ("SELECT pg_catalog.unaccent($1, $2)", value)
       case "as": function.body = value
+      case "language" where isUnaccent:
+        guard session.isSuperuser else { throw SQLError(.insufficientPrivilege, "permission denied for language c") }
+        function.traits[option.name] = "sql"
       case "language" where !["sql", "plpgsql", "mysql"].contains(value.lowercased()):
         throw SQLError(
           .featureNotSupported, "functions in language \"\(value)\" are not supported",

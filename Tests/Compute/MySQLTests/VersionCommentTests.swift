@@ -15,6 +15,11 @@ import Testing
     #expect(try text("a int, CHECK (a > 0) ENFORCED") != text("a int"))
   }
 
+  @Test func `Every statement warns of a skipped comment, except of the one for MariaDB's client`() throws {
+    #expect(try MySQLParser.parse("SELECT 1 /*!80000 + 1 */ /*M!110500 + 2 */", mode: []).warnings.count == 2)
+    #expect(try MySQLParser.parse("/*M!999999\\- enable the sandbox mode */ SELECT 1", mode: []).warnings.isEmpty)
+  }
+
   @Test(arguments: [
     ("a int /*!80003 SRID 4326 */", "'SRID 4326'"), ("a int, CONSTRAINT c CHECK (a > 0) NOT ENFORCED", "'c'"),
     ("a text, KEY k ((lower(`a`)))", "'k' has an expression"), ("a int, KEY k (a) /*!80000 INVISIBLE */", "INVISIBLE"),

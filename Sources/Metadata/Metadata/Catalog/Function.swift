@@ -72,6 +72,10 @@ package struct FunctionDefinition: Sendable, Hashable {
     get { traits["mapping"].map { SearchConfiguration(oid: id.rawValue, mapping: $0) } }
     set { traits["mapping"] = newValue?.mapping }
   }
+  /// The library and the symbol of the only function in C that can be declared. Applications use it to make `unaccent` IMMUTABLE.
+  package static let unaccentInC = ["$libdir/unaccent", "unaccent_dict"]
+  /// Its body is SQL that does the same.
+  package var isUnaccentInC: Bool { traits["symbol"] != nil }
   package var isSecurityDefiner: Bool { traits["security"] == "definer" }
   /// Its SET clauses.
   package var settings: [(name: String, value: String)] {

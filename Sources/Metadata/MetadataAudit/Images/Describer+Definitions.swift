@@ -76,7 +76,10 @@ extension Describer {
       "partition of": table.partition.map { names.qualified($0.parentID) },
       "bound": table.partition.map { PartitionText.text($0.bound) },
     ])
-    return fields + table.options.sorted { $0.key < $1.key }.map { Field("option \($0.key)", $0.value) }
+    return fields
+      + table.options.filter { $0.key != TableDefinition.orderOption }.sorted { $0.key < $1.key }.map {
+        Field("option \($0.key)", $0.value)
+      }
   }
 
   private func text(_ column: ColumnDefinition) -> String {

@@ -250,7 +250,9 @@ extension PlacementDecider {
   private func checkMayBeSet(_ names: [String]) throws(Rejection) {
     for name in names.sorted() {
       switch name {
-      case TableDefinition.classOption, TableDefinition.coldAfterOption, TableDefinition.groupOption: break
+      case TableDefinition.classOption, TableDefinition.coldAfterOption, TableDefinition.groupOption,
+        TableDefinition.orderOption:
+        break
       case TableDefinition.shardOption:
         throw Rejection(
           .featureNotSupported, "\"\(name)\" cannot be changed", hint: "To move a table: kunlog table move.")

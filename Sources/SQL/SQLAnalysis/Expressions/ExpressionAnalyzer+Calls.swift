@@ -20,7 +20,10 @@ extension ExpressionAnalyzer {
     if analyzer.clause == .select, mayReturnSet, let relation = try setReturning(call, scope) { return relation }
     if let value = try userAggregate(call, scope) { return value }
     if let value = try catalogMacro(call, scope) { return value }
-    if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }
+    if let routine = try routine(call, scope) {
+      if let shown = SpecialCalls(analyzer: analyzer).shown(routine, call) { return shown }
+      return try value(of: routine, at: call.location)
+    }
     guard let name = call.name.last, isBuiltIn(call.name) else {
       if let range = try SpecialCalls(analyzer: analyzer).userRange(call, scope) { return range }
       throw typing.noFunction(call, try all(call.arguments, scope).map(\.type))
@@ -234,9 +237,11 @@ extension ExpressionAnalyzer {
       throw failure(
         .wrongObjectType, "\(name)(*) must be used to call a parameterless aggregate function", at: call.location)
     }
+    let ofRanges = planner.image.userRange(among: arguments.map(\.type))?.signatures(like: signatures) ?? []
     guard
       case .one(let candidate) = typing.choose(
-        typing.candidates(signatures, count: arguments.count), arguments.map { $0.type.oid == 1043 ? .text : $0.type })
+        typing.candidates(signatures + ofRanges, count: arguments.count),
+        arguments.map { $0.type.oid == 1043 ? .text : $0.type })
     else { throw typing.noFunction(call, arguments.map(\.type)) }
     var typed = try typing.makeCall(candidate, arguments, at: call.location)
     if typed.type.isArray { typed.signature = typed.signature.ordered(as: typed.type) }

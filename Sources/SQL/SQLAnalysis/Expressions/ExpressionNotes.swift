@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -11,6 +12,8 @@ package struct ExpressionNotes {
   var literalWidths = CharacterSets.LiteralWidths()
   /// The types of the constants, such as `regclass`, that name users' objects, by oid.
   package var registeredTypes: [UInt32: SQLType] = [:]
+  /// For a definition that is only printed: the users' functions whose calls stay as they are. nil for other texts.
+  package var shownCalls: Set<ObjectID>?
   /// For whole rows: the aliases of their columns, which `(t).alias` finds.
   var fieldAliases: [TypedExpression: [String]] = [:]
   /// For each subquery that `drawingForEachRow` has correlated, the query as it was written.

@@ -52,6 +52,26 @@ struct SpecialCalls: AnalyzerPart {
     return .call(.init(signature: signature, arguments: values, type: .bool))
   }
 
+  /// A call of a user's function that can be printed, but not run; nil unless `ExpressionNotes.shownCalls` asks for it.
+  func shown(_ routine: RoutineCall, _ call: FunctionCall) -> TypedExpression? {
+    let function = routine.function
+    guard analyzer.notes.shownCalls != nil, !function.isMySQL, call.argumentNames.isEmpty,
+      call.arguments.count == function.inputs.count, function.inputs.allSatisfy({ $0.mode != .variadic })
+    else { return nil }
+    analyzer.notes.shownCalls?.insert(function.id)
+    let isShort =
+      planner.names.isVisible(function) && catalog.functions(named: function.name).isEmpty
+    let name =
+      (isShort ? "" : Quoting.name(planner.names.schemaName(function.schemaID)) + ".") + Quoting.name(function.name)
+    return typing.call(TypedExpression.Call.shownName, routine.arguments, routine.result, .inline(name))
+  }
+
+  /// PostgreSQL prints `varchar IN (…)` as an array of `varchar` with a cast, which a definition keeps when it is printed again.
+  func showsCast(of items: [Expression], to target: SQLType) -> Bool {
+    analyzer.notes.shownCalls != nil && target == .textArray && !items.isEmpty
+      && items.allSatisfy { if case .cast(.constant, let type, _) = $0 { type.name.last == "varchar" } else { false } }
+  }
+
   /// A call of the constructor of a user's range type; nil for another call.
   func userRange(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
     guard !planner.image.types.isEmpty, let name = call.name.last,
@@ -60,4 +80,9 @@ struct SpecialCalls: AnalyzerPart {
     else { return nil }
     return try analyzer.expressions.plainCall(name, constructors, analyzer.expressions.all(call.arguments, scope), call)
   }
+}
+
+extension TypedExpression.Call {
+  /// The name of the calls of `SpecialCalls.shown`, whose implementation is the function's name in SQL.
+  package static let shownName = "shown call"
 }

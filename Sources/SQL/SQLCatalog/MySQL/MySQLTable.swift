@@ -249,6 +249,7 @@ extension TableDefinition {
   /// The options for a copy of the table. MySQL's name columns by attribute number, and a copy has no gaps from dropped columns.
   package func optionsOfCopy(_ image: Image) -> [String: String] {
     var (copied, seen) = (options, MySQLTable(self, image))
+    copied[Self.orderOption] = nil
     for attribute in 0..<columns.count + droppedAttributes.count {
       copied[MySQLTable.columnOption(attribute + 1)] = nil
     }

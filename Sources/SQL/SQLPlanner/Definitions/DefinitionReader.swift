@@ -78,7 +78,7 @@ package struct DefinitionReader {
   package func condition(_ text: String, of table: TableDefinition, rows: [String] = [], isPretty: Bool) -> Condition? {
     guard let (analyzer, typed) = try? resolve(text, of: table, rows: rows) else { return nil }
     // The analyzer may have replaced a call by the function's body, which the definition must not show.
-    guard analyzer.dependencies.called.isEmpty else { return nil }
+    guard analyzer.dependencies.called.isSubset(of: analyzer.notes.shownCalls ?? []) else { return nil }
     // A dump has plain UUIDs, so only MySQL's own text keeps their order.
     if typed.ordersMySQLUUIDs, StoredExpression(text, parse: parse).isMySQL { return nil }
     // Only in MySQL's dialect can a default read columns, or a generated column read another.
@@ -104,7 +104,7 @@ package struct DefinitionReader {
   ) throws(SQLError) -> (analyzer: Analyzer, typed: TypedExpression) {
     let analyzer = Analyzer(
       planner: Planner(image: names.image, session: names.session, parse: parse), text: nil)
-    (analyzer.clause, analyzer.purpose) = (.check, purpose)
+    (analyzer.clause, analyzer.purpose, analyzer.notes.shownCalls) = (.check, purpose, [])
     let scope = Scope(parent: nil)
     for alias in rows.isEmpty ? [nil] : rows as [String?] { _ = analyzer.writes.addWritten(table, alias: alias, scope) }
     return (analyzer, try analyzer.expressions.analyze(analyzer.parseExpression(text), scope))

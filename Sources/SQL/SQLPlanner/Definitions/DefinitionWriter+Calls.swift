@@ -54,6 +54,9 @@ extension DefinitionWriter {
       return close()
     default: break
     }
+    if call.signature.name == TypedExpression.Call.shownName, case .inline(let name) = call.signature.implementation {
+      return try self.call(name, call.arguments.map(withoutDomain))
+    }
     guard !call.isRoutine, !Self.ofThePlanner.contains(call.signature.name) else { throw Self.unwritable }
     if call.checksDomain { return try cast(call.arguments[0], toTypeNamed: Quoting.name(call.signature.name)) }
     if let source = castSource(call) { return try cast(source, to: call.type) }

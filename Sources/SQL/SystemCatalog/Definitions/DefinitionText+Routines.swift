@@ -64,9 +64,13 @@ extension DefinitionText {
     ]
     return function.arguments.compactMap { argument in
       modes[argument.mode].map {
-        "\($0)\(declaration(argument))\(argument.defaultExpression.flatMap { withDefaults ? " DEFAULT " + RegisteredNames.text($0, names) : nil } ?? "")"
+        "\($0)\(declaration(argument))\(argument.defaultExpression.flatMap { withDefaults ? " DEFAULT " + shown(default: $0) : nil } ?? "")"
       }
     }.joined(separator: ", ")
+  }
+
+  private func shown(default stored: String) -> String {
+    RegisteredNames.text(stored.hasPrefix("(NULL)::") ? "NULL" + stored.dropFirst("(NULL)".count) : stored, names)
   }
 
   private func declaration(_ argument: FunctionDefinition.Argument) -> String {
@@ -96,12 +100,17 @@ extension DefinitionText {
       "CREATE OR REPLACE \(kind.uppercased()) \(names.name(of: function, isQualified: true))(\(arguments(of: function, withDefaults: true)))"
     ]
     lines += [
-      result(of: function).map { " RETURNS \($0)" } ?? "", " LANGUAGE \(traits["language"] ?? "sql")",
+      result(of: function).map { " RETURNS \($0)" } ?? "",
+      " LANGUAGE \(function.isUnaccentInC ? "c" : traits["language"] ?? "sql")",
       words.compactMap { $0.map { " \($0.uppercased())" } }.joined(),
     ]
     lines += function.settings.map { " SET \($0) TO \($0 == "search_path" && $1 != "\"\"" ? $1 : Quoting.literal($1))" }
     let tag = sequence(first: kind) { $0 + "x" }.first { !function.body.contains("$" + $0) } ?? kind
-    lines.append(traits["body"] == nil ? "AS $\(tag)$\(function.body)$\(tag)$" : function.body)
+    if function.isUnaccentInC {
+      lines.append("AS " + FunctionDefinition.unaccentInC.map { Quoting.literal($0) }.joined(separator: ", "))
+    } else {
+      lines.append(traits["body"] == nil ? "AS $\(tag)$\(function.body)$\(tag)$" : function.body)
+    }
     return lines.filter { !$0.isEmpty }.joined(separator: "\n") + "\n"
   }
 }

@@ -53,7 +53,7 @@ struct DefinitionText: CatalogPart {
     // Times are stored in UTC and printed as the session wants them.
     let isTime = ["'::time", "'::date", "'::interval", "'::ts"].contains { text.contains($0) }
     let isLiteral = text.hasPrefix("'") && text.contains("'::") && !text.contains("(") && !isTime
-    guard !isWord, !isLiteral, !text.hasSuffix("()"), !text.hasPrefix("nextval("), !text.hasPrefix("FOR VALUES"),
+    guard !isWord, !isLiteral, !text.hasSuffix("()"), !text.hasPrefix("nextval('"), !text.hasPrefix("FOR VALUES"),
       let table = table.flatMap({ image.tables[ObjectID(rawValue: $0)] })
     else { return withVisibleCalls(text) }
     return reader.condition(text, of: table, isPretty: false)?.text ?? withVisibleCalls(text)

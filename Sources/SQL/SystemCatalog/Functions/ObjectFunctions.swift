@@ -123,7 +123,7 @@ struct ObjectFunctions {
           call.id >= .firstUser && $0["relpersistence"] == .text("p") && ["r", "p"].contains($0["relkind"]?.textValue))
       }
     },
-    "partition_root": { call throws(SQLError) in try call.partitionRoot().map { .oid($0.id.rawValue) } },
+    "partition_root": { PartitionNode($0.id, $0.view.image).map { .oid($0.root.id.rawValue) } },
     "index_column_has_property": { $0.indexColumnProperty.map(StoredValue.boolean) },
   ]
 
@@ -131,12 +131,6 @@ struct ObjectFunctions {
     var narrow = view
     narrow.only = [id]
     return PostgresCatalog(narrow).classes().first { $0["oid"] == .oid(oid) }
-  }
-
-  private func partitionRoot() throws(SQLError) -> TableDefinition? {
-    guard var table = try view.image.partitionedOrPartition(id) else { return nil }
-    while let parent = table.partition.flatMap({ view.image.tables[$0.parentID] }) { table = parent }
-    return table
   }
 
   private var indexColumnProperty: Bool? {
@@ -157,18 +151,5 @@ struct ObjectFunctions {
     case "search_nulls": return part.map { _ in method != "hash" && method != "gin" }
     default: return nil
     }
-  }
-}
-
-extension Image {
-  /// The table, if it is in a partition tree.
-  func partitionedOrPartition(_ id: ObjectID) throws(SQLError) -> TableDefinition? {
-    guard let table = tables[indexes[id]?.tableID ?? id], table.partition != nil || table.partitioning != nil else {
-      return nil
-    }
-    guard table.id == id else {
-      throw SQLError(.featureNotSupported, "the partition tree of an index is not supported")
-    }
-    return table
   }
 }

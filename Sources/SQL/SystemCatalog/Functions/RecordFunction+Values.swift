@@ -14,7 +14,7 @@ extension RecordFunction {
       switch function.name {
       case "pg_get_publication_tables": try PostgresCatalog(view).publishedTables(of: text)
       case "pg_partition_tree":
-        try partitionTree(ObjectID(rawValue: UInt32(clamping: arguments[1].integerValue ?? 0)), view.image)
+        partitionTree(ObjectID(rawValue: UInt32(clamping: arguments[1].integerValue ?? 0)), view.image)
       case "pg_get_sequence_data":
         [sequenceData(ObjectID(rawValue: UInt32(clamping: arguments[1].integerValue ?? 0)), view)]
       default: try function.rows(try ArrayText.parse(text).texts, view)
@@ -30,15 +30,11 @@ extension RecordFunction {
   }
 
   /// Level by level.
-  private static func partitionTree(_ id: ObjectID, _ image: Image) throws(SQLError) -> [[String?]] {
-    guard let top = try image.partitionedOrPartition(id) else { return [] }
-    let levels = sequence(first: [top]) {
-      $0.isEmpty ? nil : $0.flatMap { image.partitions(of: $0.id).sorted { $0.id < $1.id } }
-    }
-    return levels.enumerated().flatMap { level, tables in
-      tables.map { table -> [String?] in
-        let parent = table.partition.map { String($0.parentID.rawValue) }
-        return [String(table.id.rawValue), parent, table.partitioning == nil ? "t" : "f", String(level)]
+  private static func partitionTree(_ id: ObjectID, _ image: Image) -> [[String?]] {
+    guard let top = PartitionNode(id, image) else { return [] }
+    return sequence(first: [top]) { $0.isEmpty ? nil : $0.flatMap(\.children) }.enumerated().flatMap { level, nodes in
+      nodes.map { node -> [String?] in
+        [String(node.id.rawValue), node.parentID.map { String($0.rawValue) }, node.isLeaf ? "t" : "f", String(level)]
       }
     }
   }

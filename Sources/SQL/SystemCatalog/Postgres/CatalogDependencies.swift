@@ -151,6 +151,13 @@ package struct CatalogDependencies: CatalogPart {
         (CatalogOID.relationCatalog, $0.id.rawValue, 0),
         on: (CatalogOID.constraintCatalog, CatalogOID.constraint(of: $0), 0), "i")
     }
+      + objects.indexes.filter(\.isConstraint).compactMap { index in
+        index.parentID.flatMap { image.indexes[$0] }.flatMap { $0.isConstraint ? $0 : nil }.map {
+          row(
+            (CatalogOID.constraintCatalog, CatalogOID.constraint(of: index), 0),
+            on: (CatalogOID.constraintCatalog, CatalogOID.constraint(of: $0), 0), "P")
+        }
+      }
       + objects.foreignKeys.compactMap { _, key in
         image.index(for: key).map {
           row(

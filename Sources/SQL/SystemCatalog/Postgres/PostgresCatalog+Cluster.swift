@@ -128,7 +128,8 @@ extension PostgresCatalog {
   func languages() -> [CatalogRow] {
     [
       ["oid": .oid(Self.mysqlLanguage), "lanname": .name("mysql"), "lanpltrusted": .boolean(true)],
-      ["oid": .oid(12), "lanname": .name("internal")], ["oid": .oid(14), "lanname": .name("sql")],
+      ["oid": .oid(12), "lanname": .name("internal")], ["oid": .oid(13), "lanname": .name("c")],
+      ["oid": .oid(14), "lanname": .name("sql")],
       [
         "oid": .oid(CatalogOID.proceduralLanguage), "lanname": .name("plpgsql"), "lanpltrusted": .boolean(true),
         "lanispl": .boolean(true), "lanowner": .oid(CatalogOID.bootstrapOwner),

@@ -99,11 +99,12 @@ extension PostgresCatalog {
     row["relshardid"] = shardNumber(of: table.id)
     let options = table.options.filter {
       !$0.key.hasPrefix(TableDefinition.mysqlOptionPrefix) && !$0.key.hasPrefix("toast.")
+        && $0.key != TableDefinition.orderOption
         // Without it, a dump's rows with a NULL key would fit no partition.
         || $0.key == MySQLTable.nullsOption && table.mayHaveNullPartitionKey
     }
     if !options.isEmpty {
-      row["reloptions"] = CatalogRow.array(options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" })
+      row["reloptions"] = CatalogRow.array(table.ordered(options).map { "\($0.key)=\($0.value)" })
     }
     return row
   }

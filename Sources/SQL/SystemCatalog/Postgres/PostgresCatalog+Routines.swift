@@ -28,6 +28,12 @@ extension PostgresCatalog {
       row["pronargdefaults"] = .number(all.count { $0.defaultExpression != nil })
       row["prorettype"] = .oid((function.result ?? .void).catalogOID)
       row["prosrc"] = .text(function.isAggregate ? "aggregate_dummy" : traits["body"] == nil ? function.body : "")
+      if function.isUnaccentInC {
+        row["prolang"] = .oid(13)
+        (row["probin"], row["prosrc"]) = (
+          .text(FunctionDefinition.unaccentInC[0]), .text(FunctionDefinition.unaccentInC[1])
+        )
+      }
       if all.contains(where: { $0.mode != .in }) {
         row.add([
           "proallargtypes": CatalogRow.array(oids(all)), "proargmodes": CatalogRow.array(all.map(\.mode.rawValue)),

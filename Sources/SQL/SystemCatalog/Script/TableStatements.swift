@@ -112,7 +112,7 @@ struct TableStatements: CatalogPart {
   }
 
   private func options(of table: TableDefinition) -> [(String, String)] {
-    table.optionsOfCopy(image).sorted { $0.key < $1.key }.map { name, value in
+    table.ordered(table.optionsOfCopy(image)).map { name, value in
       // SQL allows two identifiers, and the name of an index or a check can fill the second.
       let words = name.split(separator: ".", maxSplits: 2).map(String.init)
       return (

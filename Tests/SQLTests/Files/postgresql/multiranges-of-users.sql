@@ -1,0 +1,16 @@
+CREATE TYPE span AS RANGE (subtype = float8);
+CREATE TYPE idrange AS RANGE (subtype = uuid);
+CREATE TYPE hours AS RANGE (subtype = time, multirange_type_name = shifts);
+SELECT rngtypid::regtype, rngmultitypid::regtype FROM pg_range WHERE rngtypid::regtype::text IN ('span', 'idrange', 'hours') ORDER BY rngtypid;
+CREATE TABLE roster (id int PRIMARY KEY, open shifts);
+INSERT INTO roster VALUES (1, '{[08:00,12:00), [11:00,13:00), [14:00,18:00)}'), (2, shifts(hours('22:00', '23:00'), hours('06:00', '07:00'))), (3, shifts());
+SELECT id, open, lower(open), isempty(open), range_merge(open), open @> '08:30'::time, open && hours('06:30', '08:00') FROM roster ORDER BY id;
+SELECT open - multirange(hours('09:00', '10:00')), open + '{[13:00,14:00)}' FROM roster WHERE id = 1;
+SELECT id, unnest(open) FROM roster ORDER BY 1, 2;
+SELECT range_agg(h) FROM roster, unnest(open) h;
+DROP TYPE shifts;
+DROP TYPE hours;
+DROP TYPE span, idrange;
+SELECT to_regtype('span_multirange'), to_regtype('idmultirange');
+DROP TYPE hours CASCADE;
+SELECT * FROM roster ORDER BY id;
