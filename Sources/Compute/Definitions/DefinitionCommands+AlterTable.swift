@@ -16,7 +16,12 @@ extension DefinitionCommands {
     _ written: AlterTableStatement, text: String, _ scope: StatementScope
   ) async throws(SQLError) {
     let found = try session.catalog.optionalRelation(written.name)
-    let statement = try written.withPlainNotNull(for: found, session.image, session.state.settings.version)
+    var statement = try written.withPlainNotNull(for: found, session.image, session.state.settings.version)
+    if case .table(let table)? = found, table.hasPlaceholder,
+      statement.actions.contains(where: { if case .addColumn = $0 { true } else { false } })
+    {
+      statement.actions.append(.dropColumn(PlaceholderColumn.name, ifExists: false, isCascade: false))
+    }
     guard found != nil || !statement.ifExists else {
       session.report(.skipped(.missingRelation(statement.name.name)))
       return

@@ -65,8 +65,9 @@ extension DefinitionCommands {
         draft.columns.append(ColumnDraft(name: name, type: column.type, isNotNull: true))
       }
     }
-    guard !draft.columns.isEmpty || parent != nil else {
-      throw SQLError(.featureNotSupported, "tables without columns are not supported")
+    if draft.columns.isEmpty, parent == nil {
+      guard session.state.isInBlock else { throw SQLError.withoutColumns(draft.name) }
+      draft.columns = [ColumnDraft(name: PlaceholderColumn.name, type: .bool)]
     }
     try refuseLetterCaseOnly(draft)
     for constraint in statement.constraints { try apply(constraint, to: &draft) }
@@ -124,6 +125,7 @@ extension DefinitionCommands {
       session.report(SQLNotice(severity: .debug, fields: SQLNotice.notice(text).fields))
     }
     remember(id, statement.onCommit)
+    if session.image.tables[id]?.hasPlaceholder == true { session.state.transaction?.hasPlaceholders = true }
     try await create(copied, of: id)
     if !copied.parents.isEmpty { try await inheritance.link(id, to: copied.parents, inherited: copied.inherited) }
     let own = (session.image.tables[id]?.checks ?? []).filter { copied.ownChecks.contains($0.expression) }.flatMap {

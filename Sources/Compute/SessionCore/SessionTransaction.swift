@@ -95,6 +95,8 @@ package final class SessionTransaction {
   package var statements = 0
   /// Whether it has run definitions (DDL) that took effect at once, so that a rollback does not undo them.
   package var hasDefined = false
+  /// Whether it has created a table with a `PlaceholderColumn`.
+  package var hasPlaceholders = false
   /// How many records of definitions it has made.
   package var definitionCount = 0
   /// Tablets that it has locked because it defines their tables anew.

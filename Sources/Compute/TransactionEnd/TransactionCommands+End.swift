@@ -1,4 +1,5 @@
 import EventLoop
+import SQLPlanner
 import SQLTypes
 import SessionCore
 import TransactionModel
@@ -46,6 +47,11 @@ extension TransactionCommands {
     guard transaction.commitRequest == nil else { return }
     do throws(SQLError) {
       guard transaction.machine.commit() != nil else { throw Self.cannotCommit }
+      if transaction.hasPlaceholders,
+        let table = session.image.tables.values.filter(\.hasPlaceholder).min(by: { $0.id < $1.id })
+      {
+        throw .withoutColumns(table.name)
+      }
       if !hasTakenEffect(transaction) {
         if session.epoch.hasEnded { throw .fenced }
         try session.tableLocks.checkNotExpired()

@@ -147,7 +147,7 @@ extension Analyzer {
     return entry.columns.dropLast(origins[id].isUnion ? 1 : 0).enumerated().map { index, column in
       var found = Scope.Column(
         name: column.name, expression: .column(relation: id, index: index, column.type), isNotNull: column.isNotNull)
-      found.isInvisible = invisible.contains(index)
+      found.isInvisible = invisible.contains(index) || column.name == PlaceholderColumn.name
       switch entry.source {
       case .table(let table):
         found.tableOID = table.id.rawValue

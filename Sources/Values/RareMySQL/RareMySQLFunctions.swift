@@ -4,7 +4,7 @@ import SQLTypes
 /// MySQL's less used functions, from feature level 29 on. SQLite calls them through `mysql_rare`.
 package enum RareMySQLFunctions {
   package static let all =
-    XMLFunctions.all + DynamicColumnFunctions.all + TextFormFunctions.all + written
+    XMLFunctions.all + DynamicColumnFunctions.all + TextFormFunctions.all + UUIDFunctions.all + written
   private static let byName = Dictionary(grouping: all, by: \.name)
 
   /// The forms of a function; nil if there is none of this name.

@@ -27,6 +27,21 @@ import Testing
     (.datetime, "1000-01-01 00:00:00.000001"), (.time, "-838:59:59"), (.time, "00:00:00.500000"),
   ]
 
+  /// The answers are those of MySQL 8.4.
+  @Test func `A UUID goes to bytes and back, with the parts of its time swapped`() throws {
+    let (text, swapped) = (
+      "6ccd780c-baba-1026-9564-5b8c656024db", [0x10, 0x26, 0xba, 0xba, 0x6c, 0xcd, 0x78, 0x0c] as [UInt8]
+    )
+    let bytes = try call("uuid_to_bin", [.text("{\(text)}"), .integer(1)])
+    #expect(bytes == .blob(swapped + [0x95, 0x64, 0x5b, 0x8c, 0x65, 0x60, 0x24, 0xdb]))
+    #expect(try call("bin_to_uuid", [bytes, .integer(1)]) == .text(text))
+    let digits = text.replacing("-", with: "")
+    #expect(
+      try [digits, "{\(digits)}", "6ccd-" + digits.dropFirst(4)].map { try call("is_uuid", [.text($0)]) }
+        == [true, false, false].map(StoredValue.boolean))
+    #expect(throws: SQLError.self) { try call("uuid_to_bin", [.text("6ccd")]) }
+  }
+
   /// A record after random changes, and the texts that it should have.
   private func randomRecord(_ chance: inout Chance) throws -> (blob: StoredValue, texts: [String: String]) {
     var (blob, texts) = (StoredValue.blob([]), [String: String]())

@@ -58,6 +58,11 @@ struct RareCalls: AnalyzerPart {
         named != .standard || type.cast != nil && mixed.isRevised
       else { return nil }
       return try texts.answer(name == "charset" ? named.characterSet : named.name, about: a[0])
+    case _ where UUIDFunctions.names.contains(name):
+      // MariaDB lacks them, so its users have written their own.
+      guard analyzer.expressions.routines(named: call.name).isEmpty else { return nil }
+      try requireLevel(FeatureLevel.postgreSQL18, for: name.uppercased(), at: call.location)
+      return try typing.mysqlFunction(name, a)
     default: return RareMySQLFunctions.named(name) == nil ? nil : try typing.mysqlFunction(name, a)
     }
   }

@@ -107,7 +107,7 @@ extension DefinitionText {
     lines += function.settings.map { " SET \($0) TO \($0 == "search_path" && $1 != "\"\"" ? $1 : Quoting.literal($1))" }
     let tag = sequence(first: kind) { $0 + "x" }.first { !function.body.contains("$" + $0) } ?? kind
     if function.isUnaccentInC {
-      lines.append("AS " + FunctionDefinition.unaccentInC.map { Quoting.literal($0) }.joined(separator: ", "))
+      lines.append("AS '\(FunctionDefinition.unaccentInC[0])', $\(tag)$\(FunctionDefinition.unaccentInC[1])$\(tag)$")
     } else {
       lines.append(traits["body"] == nil ? "AS $\(tag)$\(function.body)$\(tag)$" : function.body)
     }

@@ -60,7 +60,7 @@ struct InformationSchema: CatalogPart {
         rows.append(columnRow(relation.schema, relation.name, position + 1, column.name, column.type, isNullable: true))
       }
     }
-    for table in objects.tables where image.materializedViews[table.id] == nil {
+    for table in objects.tables where image.materializedViews[table.id] == nil && !table.hasPlaceholder {
       for (position, column) in zip(table.declaredOrder, table.declaredColumns)
       where objects.isShown(column.name, of: table.id) {
         var row = columnRow(

@@ -138,7 +138,7 @@ extension PostgresCatalog {
         rows.append(attributeRow(relation.oid, position + 1, column.name, column.type, isNotNull: false))
       }
     }
-    for table in objects.tables {
+    for table in objects.tables where !table.hasPlaceholder {
       let commented = objects.session.isDumping ? table.commentedColumn(image) : nil
       for (position, column) in zip(table.declaredOrder, table.declaredColumns) {
         let number = table.attributeNumber(ofColumn: position + 1)

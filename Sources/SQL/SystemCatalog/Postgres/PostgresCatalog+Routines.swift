@@ -112,10 +112,21 @@ extension PostgresCatalog {
     }
   }
 
+  private static let extensionFunctions = [
+    "unaccent": ["unaccent"], "pg_trgm": ["similarity", "word_similarity", "strict_word_similarity", "show_trgm"],
+    "pgcrypto": ["digest", "hmac", "crypt", "gen_salt", "gen_random_bytes"],
+    "uuid-ossp": [
+      "uuid_generate_v1", "uuid_generate_v1mc", "uuid_generate_v3", "uuid_generate_v4", "uuid_generate_v5",
+    ],
+    "fuzzystrmatch": ["levenshtein", "soundex", "metaphone", "dmetaphone"],
+  ]
+
   func procedures() -> [CatalogRow] {
     let functions =
       objects.only?.sorted().compactMap { SystemFunctions.function(oid: $0.rawValue) } ?? SystemFunctions.all
-    return functions.filter { lists(types: $0.arguments + [$0.result]) }.map { function in
+    // Applications look here to learn whether an extension is installed.
+    let hidden = Self.extensionFunctions.filter { !image.hasExtension($0.key) }.flatMap(\.value)
+    return functions.filter { lists(types: $0.arguments + [$0.result]) && !hidden.contains($0.name) }.map { function in
       let kind = function.kind == .aggregate ? "a" : function.kind == .window ? "w" : "f"
       var row: CatalogRow = ["oid": .oid(function.oid), "proname": .name(function.name)]
       row["prosrc"] = .text(function.name)
