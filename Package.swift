@@ -70,6 +70,10 @@ let staticLibraries = "-static-stdlib"
 /// PostgreSQL's grammar, which tools/grammar builds. The system may have another version under the same name.
 let grammar = LinkerSetting.unsafeFlags(["-Xlinker", "\(Context.packageDirectory)/.build/grammar/libpg_query.a"])
 
+/// The system's ICU comes last, not by its module map. If Foundation's private copy has the same version, as on Debian 13, the linker
+/// would otherwise look for that copy's classes in the system's.
+let systemICU = LinkerSetting.unsafeFlags(["-Xlinker", "-licui18n", "-Xlinker", "-licuuc"])
+
 /// A target of this package. `settings` are for the optimized build, and `quick` for the other.
 func target(
   _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = [],
@@ -309,7 +313,7 @@ let package = Package(
           "SystemCatalog",
           ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlanner", "SQLTypes"],
           optimizedForSize),
-        target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
+        target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize, linking: [systemICU]),
         target(
           "SQLite",
           [

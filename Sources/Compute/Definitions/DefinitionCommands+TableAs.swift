@@ -95,7 +95,7 @@ extension DefinitionCommands {
       let source = try session.catalog.table(like.table, text: text)
       try session.catalog.check(.select, on: source.id)
       var columns: [ColumnDraft] = []
-      for column in source.declaredColumns {
+      for column in source.declaredColumns where !source.hasPlaceholder {
         var copy = ColumnDraft(name: column.name, type: column.type, isNotNull: column.isNotNull)
         if column.identity == nil, like.inclusions.contains(column.isGenerated ? .generated : .defaults) {
           copy.defaultExpression = column.defaultExpression

@@ -26,7 +26,7 @@ extension DefinitionCommands {
     let namesGroup = seen.contains(TableDefinition.groupOption)
     let others = namesClass && !namesGroup ? session.image.counterparts(of: table) : []
     for other in others { try session.catalog.checkOwner(of: .table(other)) }
-    var reset = Set(statement.reset.map(\.name))
+    var reset = Set(statement.reset.map(\.name)).subtracting([TableDefinition.orderOption])
     if session.image.featureLevel >= FeatureLevel.postgreSQL18 {
       let kept = table.ordered(table.options).map(\.key).filter { !seen.contains($0) }
       set[TableDefinition.orderOption] = TableDefinition.order(of: kept + statement.set.map(\.name))

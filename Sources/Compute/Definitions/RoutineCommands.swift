@@ -27,6 +27,11 @@ struct RoutineCommands {
         try await InlinedFunctions(session: session).append(.function(.alter(function)), changesBody: false)
       }
     case .alterMapping(let reference, let change):
+      if (try? planner.routine(reference)) == nil, let builtIn = try? SearchLanguage.named(reference.name.last ?? "") {
+        throw SQLError(
+          .featureNotSupported, "changing a built-in text search configuration is not supported",
+          hint: "Change a copy: CREATE TEXT SEARCH CONFIGURATION own (COPY = \(builtIn.name)).")
+      }
       try await session.catalogWriter.append(deriving: { () throws(SQLError) in
         [.function(.alter(try SearchCommands(session: session).changed(owned(reference), by: change)))]
       })

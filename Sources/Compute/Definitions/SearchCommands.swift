@@ -64,6 +64,7 @@ struct SearchCommands {
   }
 
   private func dictionary(_ words: QualifiedName) throws(SQLError) -> UInt32 {
+    if let schema = words.dropLast().last, schema != "pg_catalog" { _ = try session.catalog.schema(schema) }
     guard let oid = SearchLanguage.dictionaries.first(where: { $0.name == words.last })?.oid,
       oid != SearchLanguage.unaccentOID || session.image.hasExtension("unaccent")
     else {

@@ -98,7 +98,7 @@ extension MySQLBackend {
   func newSharedPlan(_ text: MySQLText) async throws(SQLError) -> Bound? {
     guard mayShare(text), text.template.utf8.count <= StatementPlans.largeTextBytes,
       let parsed = try? await parse(text.template, arguments: nil), case .planned(let tree) = parsed.statement,
-      !parsed.readsSession, !parsed.countsAllRows, parsed.parameterCount == text.values.count
+      !parsed.readsSession, !parsed.countsAllRows, parsed.warnings.isEmpty, parsed.parameterCount == text.values.count
     else { return nil }
     do {
       let command = try await command(tree, text: cacheText(text), types: text.values.map(\.type.oid))

@@ -37,7 +37,7 @@ extension SettingCommands {
     guard name.lowercased() == SearchSettings.defaults[0].name else { return value }
     let names = session.planner().names
     if let own = names.searchConfiguration(named: value) { return names.qualifiedName(of: own) }
-    guard !mayBeMissing else { return value }
+    guard !mayBeMissing || !value.contains(".") else { return value }
     guard let language = try? SearchLanguage.named(value) else {
       throw SQLError(
         .invalidParameterValue, "invalid value for parameter \"\(name)\": \"\(value)\"",

@@ -309,7 +309,7 @@ extension Analyzer {
     throw unsupported("a series of this type beside another set-returning function", at: location)
   }
 
-  /// `pg_partition_ancestors(table)` for a known table: the table and the tables of which it is a partition, upwards.
+  /// `pg_partition_ancestors(table)` for a known table or index: it, and those of which it is a partition, upwards.
   func partitionAncestors(
     _ call: FunctionCall, _ scope: Scope, hasOrdinality: Bool = false
   ) throws(SQLError) -> Int {
@@ -323,15 +323,13 @@ extension Analyzer {
       throw unsupported("pg_partition_ancestors of an expression", at: call.location)
     }
     var rows: [[TypedExpression]] = []
-    var table = value.integerValue.flatMap { UInt32(exactly: $0) }.flatMap {
-      planner.image.tables[ObjectID(rawValue: $0)]
+    let node = value.integerValue.flatMap { UInt32(exactly: $0) }.flatMap {
+      PartitionNode(ObjectID(rawValue: $0), planner.image)
     }
-    if table?.partition == nil, table?.partitioning == nil { table = nil }
-    while let current = table {
-      use(current)
+    for current in node?.lineage ?? [] {
+      use(current.table)
       let number = hasOrdinality ? [TypedExpression.constant(.integer(Int64(rows.count + 1)), .int8)] : []
       rows.append([.constant(.integer(Int64(current.id.rawValue)), .regclass)] + number)
-      table = current.partition.flatMap { planner.image.tables[$0.parentID] }
     }
     var columns = [Query.Column(name: "relid", type: .regclass)]
     if hasOrdinality { columns.append(Query.Column(name: "ordinality", type: .int8)) }

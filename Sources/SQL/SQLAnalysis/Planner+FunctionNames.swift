@@ -24,11 +24,11 @@ extension Planner {
     return function.oid
   }
 
-  /// The schemas that a value of `regtype`, `regproc` or `regprocedure` names, also for its arguments; none for other types.
+  /// The schemas that a value of `regtype`, `regconfig`, `regproc` or `regprocedure` names, also for its arguments; none for other types.
   func schemas(namedIn text: String, as type: SQLType) -> [String] {
     guard text.contains(".") else { return [] }
     var names: [[String]] = []
-    if type.oid == SQLType.regtype.oid {
+    if type.oid == SQLType.regtype.oid || type.oid == SQLType.regconfig.oid {
       names = [(try? RelationNames.parts(text)) ?? []]
     } else if [SQLType.regproc.oid, SQLType.regprocedure.oid].contains(type.oid),
       case .routine(.drop(let references, _, _))? = try? parse("DROP ROUTINE " + text).first?.statement

@@ -24,11 +24,14 @@ extension SessionNames {
     Quoting.name(schemaName(configuration.schemaID)) + "." + Quoting.name(configuration.shownName)
   }
 
-  /// As `regconfig` and `regdictionary` print it; nil for an object of `pg_catalog`.
+  /// As `regconfig` and `regdictionary` print it; nil for a built-in object whose name alone finds it.
   func searchObjectName(_ oid: UInt32) -> String? {
     if oid == SearchLanguage.unaccentOID {
       let schema = image.extensions.values.first { $0.name == "unaccent" }.map { schemaName($0.schemaID) }
       return schema.flatMap { searchPath.contains($0) ? nil : Quoting.name($0) + ".unaccent" }
+    }
+    if let builtIn = SearchLanguage.all.first(where: { $0.oid == oid }) {
+      return searchConfiguration(named: builtIn.name) == nil ? nil : "pg_catalog." + builtIn.name
     }
     guard let own = routine(oid), own.kind == FunctionDefinition.searchKind else { return nil }
     let short = Quoting.name(own.shownName)

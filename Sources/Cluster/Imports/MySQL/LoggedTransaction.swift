@@ -29,13 +29,12 @@ final class LoggedTransaction {
       first.append(.change(table, change))
       return firstBytes += 100 + (change.old?.memoryBytes ?? 0) + (change.new?.memoryBytes ?? 0)
     }
-    file = file ?? tmpfile()
     try write(table << 1 | (change.cascades ? 1 : 0))
     for row in [change.old, change.new] {
       try write(row?.count ?? -1)
       for value in row ?? [] {
         try write(value?.count ?? -1)
-        if let value { try check(fwrite(value, 1, value.count, file) == value.count) }
+        if let value { try check(fwrite(value, 1, value.count, spill()) == value.count) }
       }
     }
   }
@@ -52,7 +51,7 @@ final class LoggedTransaction {
   /// The next change that was not rolled back. Nothing may be added afterwards.
   func next() throws -> FeedItem? {
     while taken < count {
-      if taken == first.count { try check(fseek(file, 0, SEEK_SET) == 0) }
+      if taken == first.count { try check(fseek(spill(), 0, SEEK_SET) == 0) }
       let item = taken < first.count ? first[taken] : try readChange()
       if undone.first?.upperBound == taken { undone.removeFirst() }
       taken += 1
@@ -69,23 +68,33 @@ final class LoggedTransaction {
 
   private func write(_ number: Int) throws {
     var number = number
-    try check(file != nil && fwrite(&number, 8, 1, file) == 1)
+    try check(fwrite(&number, 8, 1, spill()) == 1)
   }
 
   private func readNumber() throws -> Int? {
     var number = 0
-    try check(fread(&number, 8, 1, file) == 1)
+    try check(fread(&number, 8, 1, spill()) == 1)
     return number < 0 ? nil : number
   }
 
   private func readBytes(_ count: Int) throws -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
-    try check(fread(&bytes, 1, count, file) == count)
+    try check(fread(&bytes, 1, count, spill()) == count)
     return bytes
   }
 
+  /// The temporary file, which is made when it is first needed.
+  private func spill() throws -> UnsafeMutablePointer<FILE> {
+    guard let open = file ?? tmpfile() else { throw failure }
+    file = open
+    return open
+  }
+
   private func check(_ hasSucceeded: Bool) throws {
-    guard !hasSucceeded else { return }
-    throw ImportFailure("the manager cannot keep a large transaction in /tmp: \(String(cString: strerror(errno)))")
+    if !hasSucceeded { throw failure }
+  }
+
+  private var failure: ImportFailure {
+    ImportFailure("the manager cannot keep a large transaction in /tmp: \(String(cString: strerror(errno)))")
   }
 }

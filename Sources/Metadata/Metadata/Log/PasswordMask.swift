@@ -28,6 +28,9 @@ package enum PasswordMask {
 
   /// The body of a routine is part of the catalog, so cutting its statement would hide nothing.
   private static func beforePassword(inDefinition statement: String) -> String? {
+    // A meta node asks this on its event loop for every statement of a transaction, and few have either word.
+    let folded = String(decoding: statement.utf8.map { $0 < 128 ? $0 | 32 : $0 }, as: UTF8.self)
+    guard folded.contains("password") || folded.contains("identified") else { return nil }
     let text = Words(statement)
     guard let (head, end) = text.password else { return nil }
     let definesRoutine = (0..<head).contains { text.follows(["function", "procedure"], verbAt: $0) }

@@ -129,7 +129,7 @@ extension Planner {
   /// The text that means the literal's value in every session; nil if the literal needs no change.
   private func storedText(of literal: Analyzer.Literal, _ analyzer: Analyzer) -> String? {
     if literal.type.namesObjects { return storedName(literal.text, as: literal.type, analyzer) }
-    if let element = literal.type.elementType, element.isRegistered {
+    if let element = literal.type.elementType, element.namesObjects {
       return try? ArrayText.text(ArrayText.parse(literal.text).mapped { storedName($0, as: element, analyzer) ?? $0 })
     }
     if literal.type.holdsLabels { return literal.text }

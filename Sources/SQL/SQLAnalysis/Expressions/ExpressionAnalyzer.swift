@@ -133,9 +133,7 @@ package struct ExpressionAnalyzer: AnalyzerPart {
   private func castExpression(
     _ value: Expression, _ target: SQLType, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    if case .array(let items, let arrayLocation) = value, let element = target.withoutDomain.elementType,
-      !SpecialCalls(analyzer: analyzer).showsCast(of: items, to: target)
-    {
+    if case .array(let items, let arrayLocation) = value, let element = target.withoutDomain.elementType {
       let type = target.keepsBlanks ? target : target.withoutDomain.base
       let array = try array(items, of: type.elementType ?? element, type, scope, at: arrayLocation)
       return target.elementType == nil || target.modifier >= 0

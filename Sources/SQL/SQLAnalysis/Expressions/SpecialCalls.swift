@@ -66,16 +66,10 @@ struct SpecialCalls: AnalyzerPart {
     return typing.call(TypedExpression.Call.shownName, routine.arguments, routine.result, .inline(name))
   }
 
-  /// PostgreSQL prints `varchar IN (…)` as an array of `varchar` with a cast, which a definition keeps when it is printed again.
-  func showsCast(of items: [Expression], to target: SQLType) -> Bool {
-    analyzer.notes.shownCalls != nil && target == .textArray && !items.isEmpty
-      && items.allSatisfy { if case .cast(.constant, let type, _) = $0 { type.name.last == "varchar" } else { false } }
-  }
-
   /// A call of the constructor of a user's range type; nil for another call.
   func userRange(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
     guard !planner.image.types.isEmpty, let name = call.name.last,
-      let type = try? typing.type(TypeName(name: call.name)),
+      let type = try? typing.type(TypeName(name: call.name, location: call.location)),
       !type.hasDomain, let constructors = planner.image.userRange(among: [type])?.constructors(of: type)
     else { return nil }
     return try analyzer.expressions.plainCall(name, constructors, analyzer.expressions.all(call.arguments, scope), call)

@@ -13,7 +13,16 @@ struct SearchConfigurations: AnalyzerPart {
 
   /// The oid that a literal of `regconfig` names; nil if it is no configuration of users.
   func oid(named literal: String) -> UInt32? {
-    all.isEmpty ? nil : planner.names.searchConfiguration(named: literal)?.id.rawValue
+    // A definition names users' configurations with their schemas, so the search path must not hide a built-in one there.
+    guard !all.isEmpty,
+      !analyzer.readsStoredText || literal.contains(".") || (try? SearchLanguage.named(literal)) == nil
+    else { return nil }
+    return planner.names.searchConfiguration(named: literal)?.id.rawValue
+  }
+
+  /// A literal of `regconfig[]` with oids for users' configurations.
+  func numbered(_ literal: String) -> String {
+    (try? ArrayText.text(ArrayText.parse(literal).mapped { oid(named: $0).map(String.init) ?? $0 })) ?? literal
   }
 
   /// The implementation of a cast from text to `regconfig`; nil if shards know all names.

@@ -257,6 +257,8 @@ package struct TypeResolver: AnalyzerPart {
       }
       return name
     }
+    let literal =
+      target.elementType == .regconfig ? SearchConfigurations(analyzer: analyzer).numbered(literal) : literal
     do throws(SQLError) {
       if !analyzer.modes.isEmpty { try ModeEffects(analyzer: analyzer).check(literal, as: read) }
       let first = planner.session.variables?.literalSettings

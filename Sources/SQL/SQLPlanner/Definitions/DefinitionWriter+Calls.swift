@@ -24,7 +24,12 @@ extension DefinitionWriter {
     {
       return Quoting.literal(name) + (type.isRegistered ? "" : "::" + written.displayName) + label
     }
-    let text = names.text(of: value, type)
+    var text = names.text(of: value, type)
+    if type.elementType == .regconfig, let elements = try? ArrayText.parse(text),
+      let named = try? elements.mapped({ UInt32($0).flatMap { names.registeredName($0, as: .regconfig) } ?? $0 })
+    {
+      text = ArrayText.text(named)
+    }
     switch type.oid {
     case SQLType.bool.oid: return text == "t" ? "true" : "false"
     case SQLType.int4.oid: return text.hasPrefix("-") ? "'\(text)'" + label : text
@@ -81,7 +86,7 @@ extension DefinitionWriter {
       let isConstructor =
         call.type.definition != nil && call.type.category == .range && call.type.entry?.name == call.signature.name
       try self.call(
-        isConstructor ? call.type.displayName : Quoting.name(call.signature.name),
+        isConstructor ? names.userTypeName(call.type.oid) ?? call.type.displayName : Quoting.name(call.signature.name),
         takesAnyType ? call.arguments : call.arguments.map(withoutDomain))
     }
   }

@@ -123,7 +123,7 @@ struct ObjectFunctions {
           call.id >= .firstUser && $0["relpersistence"] == .text("p") && ["r", "p"].contains($0["relkind"]?.textValue))
       }
     },
-    "partition_root": { PartitionNode($0.id, $0.view.image).map { .oid($0.root.id.rawValue) } },
+    "partition_root": { PartitionNode($0.id, $0.view.image)?.lineage.last.map { .oid($0.id.rawValue) } },
     "index_column_has_property": { $0.indexColumnProperty.map(StoredValue.boolean) },
   ]
 

@@ -29,7 +29,7 @@ extension PostgresCatalog {
       row["prorettype"] = .oid((function.result ?? .void).catalogOID)
       row["prosrc"] = .text(function.isAggregate ? "aggregate_dummy" : traits["body"] == nil ? function.body : "")
       if function.isUnaccentInC {
-        row["prolang"] = .oid(13)
+        (row["prolang"], row["procost"]) = (.oid(13), .real(traits["cost"].flatMap(Double.init) ?? 1))
         (row["probin"], row["prosrc"]) = (
           .text(FunctionDefinition.unaccentInC[0]), .text(FunctionDefinition.unaccentInC[1])
         )

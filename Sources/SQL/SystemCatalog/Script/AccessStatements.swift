@@ -46,8 +46,9 @@ struct AccessStatements: CatalogPart {
     // SQL cannot change their owners.
     case .extension: return []
     case .function(let function) where function.kind == "cast": return []
-    // These get the owner of their table or database.
+    // These get the owner of their table, range type or database.
     case .sequence(let sequence) where sequence.ownerTableID != nil: return []
+    case .type(let type) where type.rangeID != nil: return []
     case .schema(let schema) where schema.name == "public" && owner == WellKnown.firstRole:
       if image.owner(of: schema.databaseID ?? WellKnown.firstDatabase) == owner { return [] }
     default: break

@@ -12,13 +12,13 @@ enum ICUCheck {
   nonisolated static let ownVersion = UInt32(SQLiteDatabase.languageVersion >> 16)
   private static let maximumAsked = 9
 
-  /// Asks again during the first half minute, because the other nodes may start later.
+  /// Asks often at first, because the other nodes may start later, and then every five minutes.
   static func begin(
     tls: TLSConfiguration, image: @escaping @LoopActor () -> Image, fail: @escaping @LoopActor (String) -> Void
   ) {
     Task { @LoopActor in
-      for milliseconds in [0, 250, 750, 3_000, 8_000, 18_000] {
-        try? await loopSleep(milliseconds: milliseconds)
+      for milliseconds in sequence(first: 0, next: { min(3 * $0 + 250, 300_000) }) {
+        guard (try? await loopSleep(milliseconds: milliseconds)) != nil else { return }
         guard !image().allowsMixedICU else { continue }
         if let reason = ICUVersions.refusal(of: ownVersion, among: await versions(in: image(), tls)) {
           return fail(reason)

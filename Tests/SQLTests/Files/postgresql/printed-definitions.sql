@@ -63,3 +63,20 @@ SELECT relid::text, parentrelid::text, isleaf, level FROM pg_partition_tree('sal
 SELECT pg_partition_root('sale_old_pkey')::text, pg_partition_root('by_name');
 --> [pg_partition_root text | pg_partition_root regclass]
 --> sale_pkey | NULL
+SELECT relid::text FROM pg_partition_ancestors('sale_old_pkey');
+--> [relid text]
+--> sale_old_pkey
+--> sale_pkey
+CREATE TYPE span AS RANGE (subtype = float8);
+--> CREATE TYPE
+CREATE TABLE gauge (id int PRIMARY KEY, allowed span CONSTRAINT within CHECK (allowed <@ span(id::float8, NULL::float8)));
+--> CREATE TABLE
+SET search_path = pg_catalog;
+--> SET
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'within';
+--> [pg_get_constraintdef text]
+--> CHECK ((allowed <@ public.span((id)::double precision, NULL::double precision)))
+INSERT INTO public.gauge VALUES (1, '[2,3)');
+--> INSERT 0 1
+RESET search_path;
+--> RESET

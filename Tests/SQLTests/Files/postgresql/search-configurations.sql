@@ -165,3 +165,27 @@ DROP TEXT SEARCH CONFIGURATION terms.fr CASCADE;
 SELECT to_regclass('hotels');
 --> [to_regclass regclass]
 --> NULL
+-- A user's configuration with the name of a built-in one.
+CREATE TEXT SEARCH CONFIGURATION english (COPY = simple);
+--> CREATE TEXT SEARCH CONFIGURATION
+CREATE TABLE note (id int PRIMARY KEY, body text, words tsvector GENERATED ALWAYS AS (to_tsvector('english', body)) STORED,
+  fallbacks regconfig[] DEFAULT '{public.english,german}');
+--> CREATE TABLE
+CREATE VIEW stems AS SELECT to_tsvector('english', body) FROM note;
+--> CREATE VIEW
+SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'note'::regclass ORDER BY adnum;
+--> [pg_get_expr text]
+--> to_tsvector('english'::regconfig, body)
+--> '{public.english,german}'::regconfig[]
+SET search_path = public, pg_catalog;
+--> SET
+INSERT INTO note (id, body) VALUES (1, 'cats');
+--> INSERT 0 1
+SELECT words, to_tsvector('english', body), to_tsvector(fallbacks[1], body), fallbacks, 'pg_catalog.english'::regconfig FROM note;
+--> [words type 3614 | to_tsvector type 3614 | to_tsvector type 3614 | fallbacks type 3735 | regconfig type 3734]
+--> 'cat':1 | 'cats':1 | 'cats':1 | {english,german} | pg_catalog.english
+SELECT * FROM stems;
+--> [to_tsvector type 3614]
+--> 'cat':1
+RESET search_path;
+--> RESET

@@ -32,3 +32,15 @@ CREATE EXTENSION unaccent;
 SELECT DISTINCT proname FROM pg_proc WHERE proname IN ('unaccent', 'similarity');
 --> [proname name]
 --> unaccent
+BEGIN;
+--> BEGIN
+CREATE TABLE model ();
+--> CREATE TABLE
+CREATE TABLE copied (LIKE model, n int);
+--> CREATE TABLE
+DROP TABLE model;
+--> DROP TABLE
+COMMIT;
+--> COMMIT
+SELECT * FROM copied;
+--> [n int4]
