@@ -67,6 +67,7 @@ extension DefinitionCommands {
     }
     if draft.columns.isEmpty, parent == nil {
       guard session.state.isInBlock else { throw SQLError.withoutColumns(draft.name) }
+      try session.requireLevel(FeatureLevel.postgreSQL18, for: "a table without columns")
       draft.columns = [ColumnDraft(name: PlaceholderColumn.name, type: .bool)]
     }
     try refuseLetterCaseOnly(draft)
