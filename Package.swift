@@ -472,7 +472,7 @@ let package = Package(
           "TransactionEnd",
           [
             "Cancellation", "CatalogWrites", "Coordination", "Cursors", "EventLoop", "LoopPeers", "Metadata",
-            "ProtocolOperations", "SQLTree", "SQLTypes", "SessionCore", "ShardClient", "TransactionModel",
+            "ProtocolOperations", "SQLPlanner", "SQLTree", "SQLTypes", "SessionCore", "ShardClient", "TransactionModel",
             "TransactionSteps", "Writes",
           ]),
         target(
@@ -487,7 +487,8 @@ let package = Package(
           "SessionCommands",
           [
             "Cursors", "EventLoop", "Metadata", "PlanAdmission", "PreparedStatements", "Queries", "RowStreams",
-            "Running", "Plans", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings", "TableLocking",
+            "Running", "Plans", "SQLPlanner", "SQLTree", "SQLTypes", "SessionCore", "SessionModel", "Settings",
+            "TableLocking",
             "TabletSQL", "TransactionSteps", "WriteRequests",
           ], optimizedForSize),
         target(

@@ -20,7 +20,7 @@ extension DefinitionCommands {
     }
     var set: [String: String] = [:]
     for option in statement.set {
-      set[option.name] = try value(of: option, at: text.characterPosition(of: option.location))
+      set[option.name] = try option.tableValue(at: text.characterPosition(of: option.location))
     }
     let namesClass = seen.contains(TableDefinition.classOption) || seen.contains(TableDefinition.coldAfterOption)
     let namesGroup = seen.contains(TableDefinition.groupOption)
@@ -51,24 +51,6 @@ extension DefinitionCommands {
     }
   }
 
-  /// The value of a table's option as text.
-  func value(of option: DefinitionOption, at place: Int?) throws(SQLError) -> String {
-    guard option.name != TableDefinition.orderOption else {
-      throw SQLError(.invalidParameterValue, "unrecognized parameter \"\(option.name)\"", position: place)
-    }
-    let value = option.value.text
-    let needsValue = !TableDefinition.heapOptions.contains(option.name)
-    guard !value.isEmpty || !needsValue else {
-      throw SQLError(.invalidParameterValue, "parameter \"\(option.name)\" needs a value", position: place)
-    }
-    guard
-      needsValue || value.isEmpty || value == "auto" || Double(value) != nil || SettingDefinition.boolean(value) != nil
-    else {
-      throw SQLError(.invalidParameterValue, "invalid value for option \"\(option.name)\": \(value)", position: place)
-    }
-    return value
-  }
-
   /// If nothing moves the rows automatically, tells the user how to move them.
   private func noteWhatMoves(_ set: [String: String]) {
     var named = set[TableDefinition.classOption]
@@ -84,5 +66,25 @@ extension DefinitionCommands {
 
   private func notice(_ message: String, hint: String? = nil) {
     session.report(SQLNotice(severity: .notice, fields: SQLError(.successfulCompletion, message, hint: hint)))
+  }
+}
+
+extension DefinitionOption {
+  /// The value of a table's option as text.
+  func tableValue(at place: Int?) throws(SQLError) -> String {
+    guard name != TableDefinition.orderOption else {
+      throw SQLError(.invalidParameterValue, "unrecognized parameter \"\(name)\"", position: place)
+    }
+    let value = self.value.text
+    let needsValue = !TableDefinition.heapOptions.contains(name)
+    guard !value.isEmpty || !needsValue else {
+      throw SQLError(.invalidParameterValue, "parameter \"\(name)\" needs a value", position: place)
+    }
+    guard
+      needsValue || value.isEmpty || value == "auto" || Double(value) != nil || SettingDefinition.boolean(value) != nil
+    else {
+      throw SQLError(.invalidParameterValue, "invalid value for option \"\(name)\": \(value)", position: place)
+    }
+    return value
   }
 }

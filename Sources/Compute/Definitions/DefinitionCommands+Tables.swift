@@ -249,7 +249,7 @@ extension DefinitionCommands {
         _
       where TableDefinition.heapOptions.contains(option.name)
         || option.name.hasPrefix(TableDefinition.mysqlOptionPrefix):
-        draft.options[option.name] = try value(of: option, at: place)
+        draft.options[option.name] = try option.tableValue(at: place)
       case "oids" where SettingDefinition.boolean(option.value.text) == false: break
       case TableDefinition.groupOption:
         guard !isPartition else {
