@@ -594,7 +594,8 @@ let package = Package(
 
         target("Cancellation", ["EventLoop", "Metadata", "SQLCatalog", "SQLTypes"]),
         target(
-          "Settings", ["SQLOptimizer", "SQLTypes", "SQLite", "SessionModel", "TransactionModel"], optimizedForSize),
+          "Settings", ["Metadata", "SQLOptimizer", "SQLTypes", "SQLite", "SessionModel", "TransactionModel"],
+          optimizedForSize),
         target(
           "CatalogAccess",
           [
