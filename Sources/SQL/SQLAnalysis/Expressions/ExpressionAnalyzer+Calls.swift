@@ -129,7 +129,11 @@ extension ExpressionAnalyzer {
   private func canCastByName(_ source: SQLType, _ target: SQLType) -> Bool {
     if source.oid == SQLType.unknown.oid || source.oid == target.oid { return true }
     guard let cast = catalog.cast(from: source, to: target) else { return false }
-    return cast.isBinaryCoercible
+    // So is a conversion through the text of a value, as in `inet(host(address))`.
+    guard mysql == nil, source.composite == nil, case .inline(let sql) = cast.implementation else {
+      return cast.isBinaryCoercible
+    }
+    return cast.isBinaryCoercible || sql.hasPrefix("pg_in(") || sql.hasPrefix("pg_out(")
   }
 
   private func noteReadSequence(_ argument: TypedExpression?) {

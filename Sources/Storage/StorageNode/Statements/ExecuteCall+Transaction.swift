@@ -29,9 +29,16 @@ extension ExecuteCall {
 
   /// Gives tablets the definitions that the transaction has made of their tables.
   func define() async throws(Stop) {
+    var turnBegan = Loop.now
     for (place, fragment) in fragments.enumerated() {
       for tablet in fragment.tablets where TableDefinition.isProvisional(tablet.definitionIndex) {
         guard service.engine.definitionIndexes(in: id)[tablet.id] != tablet.definitionIndex else { continue }
+        // Each tablet may cost a replay of the transaction's definitions, and the engine need not suspend. A leader that
+        // sends no heartbeats meanwhile is replaced.
+        if Loop.now - turnBegan > 20_000_000 {
+          try? await loopSleep(milliseconds: 1)
+          turnBegan = Loop.now
+        }
         guard let definition = service.feed.redefinition(of: tablet.id, at: tablet.definitionIndex) else {
           throw .staleRoute(tablet.id, requiredIndex: service.feed.image.index)
         }
